@@ -12,8 +12,8 @@ import java.util.List;
  * @param machineId the id of the machine
  * @param exception the exception as text; the log of the node has its stack trace
  * @param commands the command that has failed. If the machine overrides {@link
- *     StateMachine#executeAll}, all commands of that call. Empty if {@link StateMachine#wakeUp} or
- *     {@link StateMachine#wakeUpTime} has failed.
+ *     StateMachine#executeAll} and names no {@link FailedExecution}, all commands of that call.
+ *     Empty if {@link StateMachine#wakeUp} or {@link StateMachine#wakeUpTime} has failed.
  * @param replicas the members, and the followers that have answered, by node id
  */
 public record FailedCommand(

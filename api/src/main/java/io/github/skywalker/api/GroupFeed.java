@@ -41,4 +41,13 @@ public interface GroupFeed extends Feed {
 
   /** Removes a named consumer, if it exists. Its subscriptions continue. */
   CompletableFuture<Void> removeConsumer(String consumer);
+
+  /**
+   * Deletes the events up to a position on all replicas, except those that a named consumer has not
+   * committed. Events are deleted in files of up to 4 MiB, so some before the position may stay. A
+   * subscriber without a name that still needs deleted events falls behind.
+   */
+  default CompletableFuture<Void> trim(FeedPosition upTo) {
+    throw new UnsupportedOperationException("This feed cannot be trimmed");
+  }
 }

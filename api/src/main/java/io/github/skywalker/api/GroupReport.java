@@ -24,12 +24,15 @@ import java.util.SortedMap;
  * @param checkpointInstance the instance of the newest checkpoint on disk; 0 if there is none
  * @param logInstances the number of chosen instances that the log still holds
  * @param fetching the checkpoint that the node is receiving from another node, if any
- * @param haltReason the reason why the group has halted on this node, why the node will never vote
- *     in it again, or why it pauses because of its disk; otherwise empty
+ * @param haltReason the reason why the replica waits, is rebuilt or has ended, why it will never
+ *     vote again, or why it pauses because of its disk; otherwise empty
  * @param blocked the call of application code that has been running for more than a second: a
  *     machine, named by its id, or a callback; empty if there is none. The group continues to vote
  *     and learn.
  * @param libraryVersion the version of the library on the node; empty if unknown
+ * @param state the state of the replica
+ * @param needsRestart whether the replica serves again only after a restart of the node. A managed
+ *     cluster can also replace it.
  */
 public record GroupReport(
     int group,
@@ -50,7 +53,56 @@ public record GroupReport(
     Optional<Fetching> fetching,
     Optional<String> haltReason,
     Optional<String> blocked,
-    String libraryVersion) {
+    String libraryVersion,
+    State state,
+    boolean needsRestart) {
+
+  /** Creates a report whose state follows from its phase. */
+  public GroupReport(
+      int group,
+      int nodeId,
+      Phase phase,
+      Membership membership,
+      Optional<Master> master,
+      boolean isMaster,
+      String promised,
+      long chosenUpTo,
+      long appliedUpTo,
+      int openInstances,
+      int pendingProposals,
+      long pendingBytes,
+      SortedMap<Integer, Long> peers,
+      long checkpointInstance,
+      long logInstances,
+      Optional<Fetching> fetching,
+      Optional<String> haltReason,
+      Optional<String> blocked,
+      String libraryVersion) {
+    this(
+        group,
+        nodeId,
+        phase,
+        membership,
+        master,
+        isMaster,
+        promised,
+        chosenUpTo,
+        appliedUpTo,
+        openInstances,
+        pendingProposals,
+        pendingBytes,
+        peers,
+        checkpointInstance,
+        logInstances,
+        fetching,
+        haltReason,
+        blocked,
+        libraryVersion,
+        phase == Phase.HALTED
+            ? State.ENDED
+            : phase == Phase.LEARNING ? State.PAUSED : State.SERVING,
+        phase == Phase.HALTED);
+  }
 
   /** Creates a report without a library version. */
   public GroupReport(
@@ -104,6 +156,32 @@ public record GroupReport(
    */
   public record Fetching(int fromNode, long instance, long doneBytes, long totalBytes) {}
 
+  /** The state of a replica. {@link #haltReason} explains each one that needs attention. */
+  public enum State {
+    /** The replica reads its log, or waits for the first answers of the other members. */
+    OPENING,
+
+    /** The replica votes, and its machines execute commands. */
+    SERVING,
+
+    /**
+     * A machine has thrown at a {@linkplain ClusterControl#failedCommand command} that no other
+     * replica is known to have executed. The replica votes, and refuses requests.
+     */
+    WAITING,
+
+    /**
+     * The replica replaces its state, for a {@link RepairCause}. It votes, and refuses requests.
+     */
+    REBUILDING,
+
+    /** The replica does not vote, for one of the reasons of {@link Phase#LEARNING}. */
+    PAUSED,
+
+    /** The replica takes no part in its group until the node is restarted. */
+    ENDED
+  }
+
   /** The phase of a node's proposer in a group. */
   public enum Phase {
     /**
@@ -136,9 +214,8 @@ public record GroupReport(
      */
     LEARNING,
     /**
-     * The group has halted on this node. The node does not take part in it until it is restarted. A
-     * replica that waits at a {@linkplain ClusterControl#failedCommand failed command} also has
-     * this phase, although it votes.
+     * The replica refuses all requests. Its {@link State} is {@code WAITING}, {@code REBUILDING} or
+     * {@code ENDED}.
      */
     HALTED
   }

@@ -114,6 +114,11 @@ final class GuardedObserver implements NodeObserver {
   }
 
   @Override
+  public void repairing(int group, RepairCause cause, String detail) {
+    forward(to -> to.repairing(group, cause, detail));
+  }
+
+  @Override
   public void cleaned(int group, long upToInstance) {
     forward(to -> to.cleaned(group, upToInstance));
   }

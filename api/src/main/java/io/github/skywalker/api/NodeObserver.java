@@ -85,6 +85,14 @@ public interface NodeObserver {
    */
   default void statesDiffer(int group, long instance, Set<Integer> nodes) {}
 
+  /**
+   * Called when a replica begins to replace its state. The repair needs no operator, but its cause
+   * may be a bug or a failing disk.
+   *
+   * @param detail describes the fault
+   */
+  default void repairing(int group, RepairCause cause, String detail) {}
+
   /** Called when the log has deleted the instances up to {@code upToInstance}. */
   default void cleaned(int group, long upToInstance) {}
 

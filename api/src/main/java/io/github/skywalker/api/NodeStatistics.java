@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param certificateExpiry the {@link TlsFiles#expiry} of the node; empty without TLS, and in a
  *     {@link NodeReport} from another node
  * @param feeds the change feeds and messages of the open groups
+ * @param repairs the replicas that have replaced their state
  */
 public record NodeStatistics(
     Proposals proposals,
@@ -34,7 +35,31 @@ public record NodeStatistics(
     List<Queue> queues,
     Connections connections,
     Optional<Instant> certificateExpiry,
-    FeedStatistics feeds) {
+    FeedStatistics feeds,
+    Repairs repairs) {
+
+  /** Creates the totals of a node without repairs. */
+  public NodeStatistics(
+      Proposals proposals,
+      Log log,
+      Groups groups,
+      Checkpoints checkpoints,
+      List<Queue> queues,
+      Connections connections,
+      Optional<Instant> certificateExpiry,
+      FeedStatistics feeds) {
+    this(
+        proposals,
+        log,
+        groups,
+        checkpoints,
+        queues,
+        connections,
+        certificateExpiry,
+        feeds,
+        new Repairs(Map.of(), 0));
+  }
+
   /** Creates the totals of a node without feeds. */
   public NodeStatistics(
       Proposals proposals,
@@ -176,6 +201,24 @@ public record NodeStatistics(
    * @param sizeBytes the total size of the newest checkpoint of each group
    */
   public record Checkpoints(long written, long failed, long sizeBytes) {}
+
+  /**
+   * The repairs of the replicas of a node.
+   *
+   * @param begun the number of repairs that have begun for each cause; contains every cause
+   * @param rebuilding the number of replicas that are being rebuilt now
+   */
+  public record Repairs(Map<RepairCause, Long> begun, int rebuilding) {
+
+    /** Copies the map, and adds the causes that it lacks. */
+    public Repairs {
+      Map<RepairCause, Long> all = new EnumMap<>(RepairCause.class);
+      for (RepairCause cause : RepairCause.values()) {
+        all.put(cause, begun.getOrDefault(cause, 0L));
+      }
+      begun = Collections.unmodifiableMap(all);
+    }
+  }
 
   /**
    * A queue whose size is limited. If there are several queues of a kind, this is the fullest one.

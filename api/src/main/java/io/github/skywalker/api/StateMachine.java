@@ -68,7 +68,8 @@ public interface StateMachine {
 
   /**
    * Executes all values that one instance contains for this machine. By default it calls {@link
-   * #execute} for each. Override it if the machine can write a batch more efficiently.
+   * #execute} for each. Override it if the machine can write a batch more efficiently. Add a {@link
+   * FailedExecution} to an exception that a single value causes.
    *
    * @param executions the values, in order
    * @return one output for each value, in the same order
@@ -157,7 +158,8 @@ public interface StateMachine {
   /**
    * Makes the machine empty. Called before the first execution after a start, for a machine with
    * {@link #feedOptions} that {@link #storesOwnState} and has no checkpoint to load. Such a machine
-   * must override it.
+   * must override it. If a machine overrides it, it is also called before a state is fetched for
+   * which the disk has no other room.
    *
    * @throws IOException if the state cannot be deleted; the group halts on this node
    */
@@ -171,8 +173,7 @@ public interface StateMachine {
    * The highest instance whose effects the machine already contains. Instances up to it are not
    * executed again. Default: 0, for a machine that starts empty. A machine that stores its own
    * state durably returns the instance of that state. It is called before the first execution, and
-   * again only before the group is repaired from a damaged {@linkplain
-   * Checkpoint.Snapshot#isImmutable immutable file}.
+   * again only before the machine loads the state of a {@linkplain RepairCause repair}.
    */
   default long executedUpTo() {
     return 0;
@@ -213,7 +214,8 @@ public interface StateMachine {
    *
    * <p>If the digests of two nodes differ, the machine is not deterministic, or a node has lost a
    * part of its state. Each node logs an error with the group, the instance and the nodes, and
-   * calls {@link NodeObserver#statesDiffer}. The group continues.
+   * calls {@link NodeObserver#statesDiffer}. The group continues. A replica that differs from a
+   * majority with the same code is {@linkplain RepairCause repaired}.
    *
    * <p>Default: empty, for a machine whose state is not compared.
    *

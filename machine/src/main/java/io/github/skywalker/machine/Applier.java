@@ -6,6 +6,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
@@ -254,6 +255,26 @@ public final class Applier {
     queue.replay(new Backlog(from, upTo));
   }
 
+  /** Returns whether {@link #discardState} can make some machines delete their stored state. */
+  public static boolean canDiscard(List<StateMachine> machines) {
+    return machines.stream().allMatch(MachineCalls::canDiscard);
+  }
+
+  /**
+   * Deletes the events and messages of stopped machines. Thread: apply loop.
+   *
+   * @param ofMachines whether the machines also delete the state that they have stored
+   */
+  public void discardState(boolean ofMachines) throws IOException {
+    Invariant.check(stopped, "The state of running machines is deleted");
+    for (StateMachine machine : inOrderOfOptions) {
+      if (ofMachines && machine.storesOwnState()) {
+        machine.discardStoredState();
+      }
+    }
+    feed().clear();
+  }
+
   /** Returns whether no machine is called any more. Thread: any. */
   public boolean isStopped() {
     return stopped;
@@ -381,6 +402,16 @@ public final class Applier {
   /** Returns the events and messages of the group. Thread: any. */
   public FeedState feed() {
     return machines.feed().state;
+  }
+
+  /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
+  public void trimEvents(long keptBytes) {
+    loop.execute(
+        () -> {
+          if (!stopped) {
+            feed().trimTo(keptBytes);
+          }
+        });
   }
 
   /** Returns the connection between the present machines and the feed. Thread: any. */

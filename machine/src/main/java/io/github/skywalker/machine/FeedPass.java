@@ -74,6 +74,7 @@ final class FeedPass implements AutoCloseable {
       case COMMIT -> state.commit(step.getCommit());
       case REGISTER -> state.register(step.getRegister());
       case REMOVE -> state.remove(step.getRemove());
+      case TRIM -> state.trimUpTo(step.getTrim());
       case STEP_NOT_SET -> {}
     }
     return messages[i] != null || replies[i] != null;

@@ -1,11 +1,13 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,15 @@ final class MachineCalls {
     return type.getMethod(name, parameters).getDeclaringClass() != StateMachine.class;
   }
 
+  /** Returns whether a machine stores no state, or can delete it. */
+  static boolean canDiscard(StateMachine machine) {
+    try {
+      return !machine.storesOwnState() || overrides(machine.getClass(), "discardStoredState");
+    } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
+      return false;
+    }
+  }
+
   /** Takes the outputs of one call. */
   private static final class Outputs implements Consumer<@Nullable Object> {
     final @Nullable Object[] all;
@@ -106,9 +117,14 @@ final class MachineCalls {
         case EXECUTE_EACH -> machine.executeEach(executions, outputs);
       }
     } catch (Throwable fault) {
-      throw method == Method.EXECUTE
-          ? new MachineFailedException(describe(instance, fault), outputs.count, outputs.count + 1)
-          : new MachineFailedException(describe(instance, fault), 0, count);
+      MachineFailure failure = describe(instance, fault);
+      OptionalInt only =
+          method == Method.EXECUTE
+              ? OptionalInt.of(outputs.count)
+              : FailedExecution.find(fault, executions.size() == count ? executions : List.of());
+      throw only.isPresent()
+          ? new MachineFailedException(failure, only.getAsInt(), only.getAsInt() + 1)
+          : new MachineFailedException(failure, 0, count);
     } finally {
       end();
     }

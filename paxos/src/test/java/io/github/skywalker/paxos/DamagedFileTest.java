@@ -16,7 +16,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
-import io.github.skywalker.paxos.group.DamageRepair;
+import io.github.skywalker.paxos.group.LifeLoop;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
@@ -145,11 +145,11 @@ final class DamagedFileTest {
 
   @Test
   void theMasterIsRepairedFromAnotherMemberWithoutAHalt() throws IOException {
-    try (LogLines log = new LogLines(DamageRepair.class)) {
+    try (LogLines log = new LogLines(LifeLoop.class)) {
       start(3);
       int place = placeOfMaster();
       Path damaged = damage(place);
-      await(() -> log.count("WARN", "the damaged state is replaced") == 1);
+      await(() -> log.count("WARN", "is repaired") == 1);
       assertEquals(1, log.count("ERROR", damaged.toString(), "Check the disk"));
 
       assertEquals(Status.OK, propose(place, "after"));
@@ -167,13 +167,13 @@ final class DamagedFileTest {
   @Test
   void aStartThatFindsTheDamageBeginsTheRepair() throws IOException {
     checkPause = Duration.ofDays(1);
-    try (LogLines log = new LogLines(DamageRepair.class)) {
+    try (LogLines log = new LogLines(LifeLoop.class)) {
       start(3);
       damage(2);
       cluster.stop(2);
       assertEquals(Status.OK, propose(0, "after"));
       Node node = cluster.start(2);
-      await(() -> log.count("WARN", "the damaged state is replaced") == 1);
+      await(() -> log.count("WARN", "is repaired") == 1);
 
       byte[] values = node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join();
       assertEquals("before,after", ManagedCluster.text(values));
@@ -184,7 +184,7 @@ final class DamagedFileTest {
 
   @Test
   void theOnlyMemberReportsTheDamageAndKeepsItsData() throws IOException {
-    try (LogLines log = new LogLines(DamageRepair.class)) {
+    try (LogLines log = new LogLines(LifeLoop.class)) {
       start(1);
       int place = placeOfMaster();
       Path damaged = damage(place);
@@ -197,7 +197,7 @@ final class DamagedFileTest {
   @Test
   void aBackupThatReadsTheFileStartsTheRepair() throws IOException {
     checkPause = Duration.ofDays(1);
-    try (LogLines log = new LogLines(DamageRepair.class)) {
+    try (LogLines log = new LogLines(LifeLoop.class)) {
       start(3);
       int place = placeOfMaster();
       damage(place);
@@ -206,7 +206,7 @@ final class DamagedFileTest {
           ClusterBackup.of(cluster.node(place)).writeTo(directory.resolve("backup"));
 
       assertTrue(content.groups().stream().anyMatch(each -> each.id() == group));
-      await(() -> log.count("WARN", "the damaged state is replaced") == 1);
+      await(() -> log.count("WARN", "is repaired") == 1);
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.github.skywalker.paxos;
 
-import static io.github.skywalker.paxos.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
@@ -11,14 +9,12 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
-import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -138,34 +134,5 @@ final class LargeStateRestartTest {
     cluster.start(1);
 
     assertEquals(chosen, report().chosenUpTo());
-  }
-
-  @Test
-  @Tag("extended")
-  void theLogWaitsForAStoppedMemberBeforeTheDiskIsNearlyFull() throws Exception {
-    create(3);
-    cluster.nodeOptions = node -> node.segmentBytes(1 << 20).maxLogBytes(16 << 20);
-    cluster.world(1).diskBytes = STATE_BYTES + (8 << 20);
-    cluster.startFounders();
-    propose(1);
-    cluster.catchUp(3);
-    long known = cluster.node(3).report(0).chosenUpTo();
-    cluster.stop(3);
-    propose(1);
-    checkpoint();
-
-    try (LogLines log = new LogLines("io.github.skywalker.paxos.stages.SpaceWatch")) {
-      for (int i = 0; i < 52; i++) {
-        propose(256 << 10);
-      }
-      await(() -> log.count("Node 1=", "the log is near") > 0);
-    }
-    propose(1);
-    checkpoint();
-    propose(1); // The log has then written a request to clean it, if there is one.
-    assertTrue(cleanedUpTo() <= known);
-
-    cluster.start(3);
-    await(() -> cleanedUpTo() > known);
   }
 }

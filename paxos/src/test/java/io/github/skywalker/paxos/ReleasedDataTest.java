@@ -23,6 +23,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.OriginTable;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -164,7 +165,8 @@ class ReleasedDataTest {
     for (int id : members.keySet()) {
       GroupCheckpoints kept =
           GroupCheckpoints.open(new FileDisk(), directory.resolve("node-" + id), CLEANED);
-      GroupImage image = IntactCheckpoint.find(CLEANED, kept, instance -> true);
+      GroupImage image =
+          IntactCheckpoint.find(kept, Skips.NONE, 0, instance -> true, members -> false).image();
       assertNotNull(image);
       assertEquals(number("checkpoint." + id), image.instance());
       assertEquals(

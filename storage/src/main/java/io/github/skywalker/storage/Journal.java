@@ -50,9 +50,6 @@ public final class Journal implements LogStore {
   /** The maximum number of batches that can be noted as lost at the end of the log. */
   private static final long MAX_LOST_BATCHES = 1L << 40;
 
-  /** Other programs can fill the disk long before a segment ends. */
-  private static final int BATCHES_BETWEEN_MEASUREMENTS = 16;
-
   private static final Logger log = LoggerFactory.getLogger(Journal.class);
 
   private final Disk disk;
@@ -112,7 +109,7 @@ public final class Journal implements LogStore {
 
   private volatile boolean nearLimit;
 
-  /** Whether {@link #measureHeadroom} has updated {@link #nearLimit} since the start. */
+  /** Whether {@link #measure} has updated {@link #nearLimit} since the start. */
   private volatile boolean isMeasured;
 
   private boolean closed;
@@ -336,9 +333,6 @@ public final class Journal implements LogStore {
   @NotInlined
   private void secureSpace(SegmentFile file, int size, List<LogRecord> records) throws IOException {
     boolean frees = frees(records);
-    if (nextBatch % BATCHES_BETWEEN_MEASUREMENTS == 0) {
-      nearLimit = files.isNearLimit() || lacksSpace;
-    }
     try {
       if (!frees && !records.isEmpty()) {
         files.claimForMachines(size, nearLimit || !isMeasured);
@@ -567,13 +561,8 @@ public final class Journal implements LogStore {
   }
 
   @Override
-  public void keepRoom(long bytes, long leadBytes) {
-    files.keepRoom(bytes, leadBytes);
-  }
-
-  @Override
-  public void keepFree(long bytes) {
-    files.keepFree(bytes);
+  public void limitSpace(long earlyBytes, long keptBytes) {
+    files.limitSpace(earlyBytes, keptBytes);
   }
 
   @Override
@@ -587,10 +576,10 @@ public final class Journal implements LogStore {
   }
 
   @Override
-  public long measureHeadroom() throws IOException {
+  public Space measure() throws IOException {
     nearLimit = files.isNearLimit() || lacksSpace;
     isMeasured = true;
-    return files.headroom();
+    return files.space(isDiskNearlyFull());
   }
 
   @Override

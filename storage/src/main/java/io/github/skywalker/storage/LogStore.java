@@ -127,38 +127,34 @@ public interface LogStore extends Closeable {
   }
 
   /**
-   * Sets the space that the next checkpoint needs. The disk counts as nearly full before the log
-   * grows into that space. Thread: any.
+   * Sets the free space that the log leaves to other files. Thread: any.
    *
-   * @param leadBytes how much earlier it counts as nearly full, because other files grow too
+   * @param earlyBytes the disk counts as nearly full before the log grows into this space
+   * @param keptBytes a batch that would leave less is refused with {@link NoSpaceException}, unless
+   *     it frees space. Machines may still store each record that is appended after this call, so
+   *     its size is added. 0 for no such limit.
    */
-  default void keepRoom(long bytes, long leadBytes) {}
+  default void limitSpace(long earlyBytes, long keptBytes) {}
 
-  /**
-   * Sets the space that must stay free for the files of machines. They may still store each record
-   * that is appended after this call, so its size is added. A batch that would leave less is
-   * refused with {@link NoSpaceException}, unless it frees space. Thread: any.
-   *
-   * @param bytes 0 if no machine has files. The disk must count as {@linkplain #keepRoom nearly
-   *     full} before only this space is left.
-   */
-  default void keepFree(long bytes) {}
-
-  /** Returns whether {@link #keepFree} has set any space. Thread: any. */
+  /** Returns whether {@link #limitSpace} keeps any space. Thread: any. */
   default boolean keepsFree() {
     return false;
   }
 
   /**
-   * Looks at the free space, which changes without a write of the log if machines have files. This
-   * updates {@link #isDiskNearlyFull} and {@link #groupsToClean}. Thread: any that may wait for the
-   * disk.
+   * The space of a log and its disk.
    *
-   * @return the bytes by which other files could grow if the log were cleaned, without using the
-   *     reserve or the {@linkplain #keepRoom room}; negative if they have used some
+   * @param freeBytes without the blocks that the files of the log will still use
+   * @param cleanableBytes the part of {@code logBytes} that cleaning can free
    */
-  default long measureHeadroom() throws IOException {
-    return Long.MAX_VALUE;
+  record Space(long freeBytes, long logBytes, long cleanableBytes, boolean isNearlyFull) {}
+
+  /**
+   * Looks at the free space, which other files change too. This updates {@link #isDiskNearlyFull}
+   * and {@link #groupsToClean}. Thread: any that may wait for the disk.
+   */
+  default Space measure() throws IOException {
+    return new Space(Long.MAX_VALUE, 0, 0, false);
   }
 
   /**

@@ -277,7 +277,8 @@ public final class LogWriter implements AutoCloseable {
                 + " Replace the node by a new one with a new id and an empty data directory.");
       }
       if (whenClosed != null) {
-        store.keepFree(0); // The node may have reported the waiting values as chosen. Rule C16.
+        store.limitSpace(
+            0, 0); // The node may have reported the waiting values as chosen. Rule C16.
       }
       List<LogRecord> records = lackOfSpace == null ? null : appends.takeCleaning();
       if (records == null) {

@@ -63,11 +63,14 @@ final class SegmentFiles {
   /** See {@link LogStore#lendReserve}. */
   private volatile boolean isReserveLent;
 
-  private volatile long roomBytes;
-  private volatile long leadBytes;
+  /** See {@link LogStore#limitSpace}. */
+  private volatile long earlyBytes;
+
   private volatile boolean wasDiskNearlyFull;
 
-  /** The value of {@link #keepFree}, and the size of the batches since then; 0 for no limit. */
+  /**
+   * The kept space of {@link #limitSpace}, and the size of the batches since then; 0 for no limit.
+   */
   private final AtomicLong machineBytes = new AtomicLong();
 
   /**
@@ -301,11 +304,10 @@ final class SegmentFiles {
     return usableBytes() - reserveBytes / 2;
   }
 
-  /** See {@link LogStore#measureHeadroom}. A cleaned log keeps one file, and the free ones. */
-  synchronized long headroom() throws IOException {
+  /** See {@link LogStore#measure}. A cleaned log keeps one file, and the free ones. */
+  synchronized LogStore.Space space(boolean isNearlyFull) throws IOException {
     long cleanable = Math.max(0, totalBytes - (MIN_FREE + 1L) * segmentBytes);
-    long kept = Math.max(reserveBytes, reserveBytes / 2 + roomBytes);
-    return Math.min(usableBytes(), Long.MAX_VALUE - cleanable) - kept + cleanable;
+    return new LogStore.Space(usableBytes(), totalBytes, cleanable, isNearlyFull);
   }
 
   /** Deletes all free files except the minimum. */
@@ -334,15 +336,10 @@ final class SegmentFiles {
     isReserveLent = true;
   }
 
-  /** See {@link LogStore#keepRoom}. */
-  void keepRoom(long bytes, long lead) {
-    roomBytes = bytes;
-    leadBytes = lead;
-  }
-
-  /** See {@link LogStore#keepFree}. */
-  void keepFree(long bytes) {
-    machineBytes.set(bytes);
+  /** See {@link LogStore#limitSpace}. */
+  void limitSpace(long early, long kept) {
+    earlyBytes = early;
+    machineBytes.set(kept);
   }
 
   boolean keepsFree() {
@@ -381,17 +378,14 @@ final class SegmentFiles {
   }
 
   /**
-   * Returns whether the log is near its maximum size, the disk reserve, or the room for the next
-   * checkpoint. That checkpoint may use half of the reserve, but not the free files of the log.
+   * Returns whether the log is near its maximum size, the disk reserve, or the space for other
+   * files.
    */
   synchronized boolean isNearLimit() throws IOException {
     long unused = unusedBytes();
     long usable = usableBytes();
     long low = (long) LOW_SEGMENTS * segmentBytes;
-    long beyondReserve = roomBytes - reserveBytes / 2;
-    wasDiskNearlyFull =
-        usable - leadBytes - reserveBytes - Math.max(0, beyondReserve)
-            < low - Math.min(unused, low);
+    wasDiskNearlyFull = usable - Math.max(reserveBytes, earlyBytes) < low - Math.min(unused, low);
     return wasDiskNearlyFull || totalBytes - unused > maxLogBytes - maxLogBytes / SPARE_SHARE;
   }
 

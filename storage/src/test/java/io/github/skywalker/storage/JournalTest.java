@@ -523,16 +523,15 @@ class JournalTest {
     String large = "x".repeat(100_000);
     write(journal, value(0, 1, large));
     long kept = journal.spareBytes() + fixture.reserveBytes / 2 - 250_000;
-    journal.keepRoom(0, kept);
-    journal.keepFree(kept);
-    journal.measureHeadroom();
+    journal.limitSpace(fixture.reserveBytes + kept, kept);
+    journal.measure();
 
     write(journal, value(0, 2, large));
     write(journal, value(0, 3, large));
     assertThrows(NoSpaceException.class, () -> write(journal, value(0, 4, large)));
     write(journal, clean(0, 1));
 
-    journal.keepFree(kept);
+    journal.limitSpace(fixture.reserveBytes + kept, kept);
     write(journal, value(0, 4, large));
     assertEquals(4, fixture.crashAndOpen().last(0));
   }
@@ -710,9 +709,7 @@ class JournalTest {
     int segments = fixture.segments().size();
 
     fixture.disk.setReportedSpace(fixture.reserveBytes - 1);
-    for (int instance = 2; instance <= 17; instance++) {
-      write(journal, value(0, instance, "x"));
-    }
+    assertTrue(journal.measure().isNearlyFull());
 
     assertEquals(segments, fixture.segments().size());
     assertTrue(journal.isDiskNearlyFull());
@@ -724,15 +721,15 @@ class JournalTest {
     Journal journal = fixture.open();
     for (int instance = 1; instance <= 16; instance++) {
       List<LogRecord> batch = List.of(value(0, instance, "x"));
-      journal.keepFree(1L << 30);
+      journal.limitSpace(0, 1L << 30);
       fixture.disk.setReportedSpace(0);
-      journal.measureHeadroom();
+      journal.measure();
       assertThrows(NoSpaceException.class, () -> journal.append(batch));
 
       fixture.disk.setReportedSpace(1L << 29);
       assertThrows(NoSpaceException.class, () -> journal.append(batch));
 
-      journal.keepFree(0);
+      journal.limitSpace(0, 0);
       journal.append(batch);
     }
   }

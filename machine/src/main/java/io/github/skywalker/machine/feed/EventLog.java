@@ -77,7 +77,8 @@ public final class EventLog {
     return tail.isEmpty() ? beforeTail : positionOf(tail.get(tail.size() - 1));
   }
 
-  synchronized long bytes() {
+  /** Returns the size of all events. */
+  public synchronized long bytes() {
     return segmentBytes + tailBytes;
   }
 
@@ -217,16 +218,58 @@ public final class EventLog {
     if (rest < options.keptBytes() && !isExpired) {
       return null;
     }
+    return rest < options.heldBytes() && isHeld(first.after, first.last(), consumers)
+        ? null
+        : removeFirst();
+  }
+
+  private EventSegment removeFirst() {
+    segmentBytes -= segments.get(0).bytes;
+    return segments.remove(0);
+  }
+
+  /** A consumer that has lost events holds none back: it must read the state again. */
+  private static boolean isHeld(EventPosition after, long last, Iterable<EventPosition> consumers) {
     for (EventPosition consumer : consumers) {
-      // A consumer that has lost events holds none back: it must read the state again.
-      boolean needsIt =
-          consumer.getNumber() >= first.after.getNumber() && consumer.getNumber() < first.last();
-      if (needsIt && rest < options.heldBytes()) {
-        return null;
+      if (consumer.getNumber() >= after.getNumber() && consumer.getNumber() < last) {
+        return true;
       }
     }
-    segmentBytes -= first.bytes;
-    return segments.remove(0);
+    return false;
+  }
+
+  /** Returns the size of the oldest segments that no consumer needs. Thread: any. */
+  synchronized long unheldBytes(Iterable<EventPosition> consumers) {
+    return segments.stream()
+        .takeWhile(segment -> !isHeld(segment.after, segment.last(), consumers))
+        .mapToLong(segment -> segment.bytes)
+        .sum();
+  }
+
+  /**
+   * Deletes the oldest events that no consumer needs, whatever the options keep. Rule C17.
+   *
+   * @param upTo no later event is deleted
+   * @param keptBytes the deletion ends when no more than this size remains
+   */
+  void giveUp(long upTo, long keptBytes, Iterable<EventPosition> consumers) {
+    for (EventSegment old = takeUnheld(upTo, keptBytes, consumers);
+        old != null;
+        old = takeUnheld(upTo, keptBytes, consumers)) {
+      old.release(files);
+    }
+  }
+
+  private synchronized @Nullable EventSegment takeUnheld(
+      long upTo, long keptBytes, Iterable<EventPosition> consumers) {
+    long last = segments.isEmpty() ? newest().getNumber() : segments.get(0).last();
+    if (bytes() <= keptBytes || last > upTo || isHeld(oldest(), last, consumers)) {
+      return null;
+    } else if (!segments.isEmpty()) {
+      return removeFirst();
+    }
+    setTail(newest(), List.of());
+    return null;
   }
 
   /**

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The events, named consumers and messages of one replica. Only the log and checkpoints change
- * them.
+ * them, except that a replica on a full disk keeps fewer events.
  *
  * <p>Thread: any for reading and for listeners, apply loop for changes.
  */
@@ -122,6 +122,23 @@ public final class FeedState {
   public void close() {
     sent.releaseCommands();
     received.releaseOutputs();
+  }
+
+  /* Events that give way. Rule C17. */
+
+  /** Returns the size of the events that {@link #trimTo} can free on the disk. */
+  public long unheldBytes() {
+    return events.unheldBytes(consumers.values());
+  }
+
+  /** Deletes the oldest events that no consumer needs, until only this size remains. */
+  public void trimTo(long bytes) {
+    events.giveUp(Long.MAX_VALUE, bytes, consumers.values());
+  }
+
+  /** Deletes the events up to a number that no consumer needs, in whole segments. */
+  public void trimUpTo(long number) {
+    events.giveUp(number, 0, consumers.values());
   }
 
   /* Consumers. */

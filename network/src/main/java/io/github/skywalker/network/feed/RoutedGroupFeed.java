@@ -61,6 +61,11 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
     return call(FeedCall.newBuilder().setRemove(checkConsumer(consumer))).thenAccept(answer -> {});
   }
 
+  @Override
+  public CompletableFuture<Void> trim(FeedPosition upTo) {
+    return call(FeedCall.newBuilder().setTrim(upTo.number())).thenAccept(answer -> {});
+  }
+
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
     return feeds.calls.call(group, call);
   }

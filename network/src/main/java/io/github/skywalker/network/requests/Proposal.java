@@ -131,7 +131,9 @@ final class Proposal implements Runnable {
   /** Returns the result that a final reply stands for. */
   ProposeResult resultOf(GroupReply reply, @Nullable Object output) {
     return switch (reply.getKind()) {
-      case DONE -> new ProposeResult(Status.OK, reply.getInstance(), output, Optional.empty(), "");
+      case DONE ->
+          new ProposeResult(
+              Status.OK, reply.getInstance(), output, Optional.empty(), reply.getDetail());
       case OUTPUT_LOST -> withoutOutput(reply.getInstance());
       case CANCELLED ->
           Objects.requireNonNullElse(

@@ -170,6 +170,11 @@ public final class RequestRouter<T> {
     return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
   }
 
+  /** Sends an encoded {@code MessageCall}, which is repeated until its timeout. Thread: any. */
+  public CompletableFuture<byte[]> callReceiver(GroupKey group, byte[] call, Duration timeout) {
+    return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, ReadConsistency.LINEARIZABLE, timeout);
+  }
+
   /**
    * Asks the catalog for a group, and returns its id. The request is repeated like a query. Thread:
    * any.

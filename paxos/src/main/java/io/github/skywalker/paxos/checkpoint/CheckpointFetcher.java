@@ -6,6 +6,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.space.VolumePlan;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
@@ -17,10 +18,12 @@ import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,12 +56,15 @@ public final class CheckpointFetcher {
   private final PieceWindow window;
   private final FetchProgress ofNode;
   private final long periodNanos;
-  private final Predicate<StagedCheckpoint> hasRoomFor;
+  private final Function<StagedCheckpoint, VolumePlan.Fit> room;
 
   /** The checkpoint that is being received; null if there is none. */
   private @Nullable StagedCheckpoint staged;
 
   private CheckpointName name = CheckpointName.getDefaultInstance();
+
+  /** The space that the plan of the volume keeps for the rest of the checkpoint. */
+  private long claimedBytes;
 
   /** The node that sends the checkpoint. */
   private int from;
@@ -87,7 +93,7 @@ public final class CheckpointFetcher {
    * @param loop the loop for transfers
    * @param sealing the loop that verifies and syncs a complete checkpoint
    * @param periodNanos the time after which missing pieces are requested again
-   * @param hasRoomFor returns whether the disk has room for the lacked files of a checkpoint
+   * @param room returns how the lacked files of a checkpoint fit on the disk
    */
   CheckpointFetcher(
       CheckpointReceiver group,
@@ -100,7 +106,7 @@ public final class CheckpointFetcher {
       PieceBudget budget,
       FetchProgress ofNode,
       long periodNanos,
-      Predicate<StagedCheckpoint> hasRoomFor) {
+      Function<StagedCheckpoint, VolumePlan.Fit> room) {
     this.group = group;
     this.checkpoints = checkpoints;
     this.loop = loop;
@@ -111,7 +117,7 @@ public final class CheckpointFetcher {
     this.window = new PieceWindow(budget);
     this.ofNode = ofNode;
     this.periodNanos = periodNanos;
-    this.hasRoomFor = hasRoomFor;
+    this.room = room;
   }
 
   /** Returns the progress of the present transfer; null if there is none. Thread: any. */
@@ -122,6 +128,14 @@ public final class CheckpointFetcher {
   private void setProgress(GroupReport.@Nullable Fetching transfer) {
     progress = transfer;
     ofNode.set(group.id(), transfer);
+    if (transfer == null) {
+      claim(0);
+    }
+  }
+
+  private void claim(long bytes) {
+    ofNode.addArriving(bytes - claimedBytes);
+    claimedBytes = bytes;
   }
 
   /**
@@ -200,6 +214,7 @@ public final class CheckpointFetcher {
       silence = 0;
       isStalled = false;
       activeAt = clock.nanos();
+      claim(Math.max(0, claimedBytes - data.length));
       window.arrived(data.length, into.file(), into.offset(), activeAt);
       CheckpointManifest manifest = into.manifest();
       if (manifest != null && !hadManifest) {
@@ -233,9 +248,17 @@ public final class CheckpointFetcher {
   }
 
   private void checkRoom(StagedCheckpoint into) throws DamagedException {
-    if (!hasRoomFor.test(into)) {
-      throw new DamagedException("the disk has no room for its " + into.lackedBytes() + " bytes");
+    VolumePlan.Fit fit = room.apply(into);
+    if (fit == VolumePlan.Fit.BESIDE_STATE) {
+      claim(into.lackedBytes());
+      return;
     }
+    CheckpointManifest manifest = Objects.requireNonNull(into.manifest());
+    if (fit == VolumePlan.Fit.IN_PLACE_OF_STATE) {
+      group.fitsOnlyInPlace(IntactCheckpoint.imageOf(manifest), manifest.totalBytes());
+    }
+    ofNode.noteLackOfRoom(clock.nanos());
+    throw new DamagedException("the disk has no room for its " + into.lackedBytes() + " bytes");
   }
 
   /** Called when the sender no longer has the checkpoint. */
@@ -373,6 +396,11 @@ public final class CheckpointFetcher {
     if (manifest == null) {
       return;
     }
+    Invariant.check(
+        manifest.instance() == name.getInstance(),
+        "The checkpoint %d was received in place of %d",
+        manifest.instance(),
+        name.getInstance());
     log.info(
         "Group {}: received the checkpoint of instance {} from node {}, {} bytes, of which {} were"
             + " sent.",

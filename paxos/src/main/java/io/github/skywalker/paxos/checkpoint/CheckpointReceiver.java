@@ -34,6 +34,9 @@ public interface CheckpointReceiver {
    */
   boolean admits(int peer, GroupImage image, OptionalInt lastChecksum);
 
+  /** Called if the disk has room for a checkpoint only after the present state is deleted. */
+  void fitsOnlyInPlace(GroupImage image, long bytes);
+
   /**
    * Replaces the executed state by a checkpoint that was received completely.
    *

@@ -226,6 +226,13 @@ public final class CheckpointScheduler {
     return future;
   }
 
+  /** Like {@link #take}, but completes with 0 if the disk has no room for the checkpoint. */
+  public CompletableFuture<Long> takeIfRoom() {
+    return space.copiesLittle() || cleaner.hasRoomFor(space.roomBytes())
+        ? take()
+        : CompletableFuture.completedFuture(0L);
+  }
+
   /**
    * Takes a checkpoint of this instance or a later one for another node, if there is none yet. Does
    * nothing if that is not possible now; the node asks again.
@@ -321,7 +328,7 @@ public final class CheckpointScheduler {
       return "its machines have stopped on this node";
     }
     if (kept.isDamaged()) {
-      return "a file of its state is damaged on this node";
+      return "its state is being rebuilt on this node";
     }
     if (!possible) {
       return "not all of its machines support checkpoints";

@@ -130,6 +130,34 @@ public final class CheckpointSpace {
     return Math.max(0, kept.newestBytes() - kept.copiedBytes());
   }
 
+  /** Returns the part of {@link #linkedBytes} that consists of events. */
+  public long eventBytes() {
+    return Math.min(linkedBytes(), kept.eventBytes());
+  }
+
+  /** Returns whether a replaced state is kept for an inspection. */
+  public boolean hasSuspect() {
+    return kept.suspect().exists();
+  }
+
+  /** Deletes the state that is kept for an inspection. Rule C17. */
+  public void dropSuspect() {
+    background.execute(
+        () -> {
+          try {
+            if (hasSuspect() && !isClosed.getAsBoolean()) {
+              kept.suspect().delete();
+              log.warn(
+                  "Group {}: the state that was kept for an inspection is deleted, because the disk"
+                      + " is short of space.",
+                  kept.group());
+            }
+          } catch (IOException failed) {
+            log.warn("Group {}: a replaced state could not be deleted.", kept.group(), failed);
+          }
+        });
+  }
+
   /**
    * Returns whether the newest checkpoint links more than 1 MiB. The disk keeps no room for a
    * second copy of linked files, so a checkpoint of another node may not fit.
@@ -159,7 +187,8 @@ public final class CheckpointSpace {
     }
   }
 
-  private boolean mayDelete() {
+  /** Returns whether the checkpoints may be deleted or replaced now. */
+  public boolean mayDelete() {
     return !isClosed.getAsBoolean() && !kept.isDamaged() && !cleaner.isPaused();
   }
 

@@ -4,11 +4,12 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
-import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.paxos.space.VolumePlan;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -17,9 +18,6 @@ public final class CheckpointTransport {
 
   /** A piece that has not arrived is asked for again after this many retry periods. */
   private static final int RETRY_PERIODS = 4;
-
-  /** A checkpoint that frees space leaves one of this many bytes of the reserve. Rule C16. */
-  private static final int UNUSED_RESERVE_SHARE = 16;
 
   private final NodeOptions options;
   private final World world;
@@ -76,24 +74,27 @@ public final class CheckpointTransport {
         budget,
         progress,
         retryNanos * RETRY_PERIODS,
-        staged -> hasRoomFor(staged, kept));
+        staged -> fit(staged, kept));
   }
 
   public FetchProgress progress() {
     return progress;
   }
 
-  /** A checkpoint that replaces larger linked files frees space, and may use the reserve. */
-  private boolean hasRoomFor(StagedCheckpoint staged, GroupCheckpoints kept) {
-    CheckpointManifest manifest = staged.manifest();
-    boolean frees =
-        manifest != null && manifest.totalBytes() < kept.newestBytes() - kept.copiedBytes();
-    long reserve = options.diskReserveBytes() / (frees ? UNUSED_RESERVE_SHARE : 1);
+  private VolumePlan.Fit fit(StagedCheckpoint staged, GroupCheckpoints kept) {
+    long older = Math.max(0, kept.instances().size() - 1);
+    long copied = Math.min(kept.copiedBytes(), kept.newestBytes());
     try {
-      long left = world.disk().usableBytes(options.dataDirectory().toAbsolutePath());
-      return left - reserve >= staged.lackedBytes();
+      return VolumePlan.fit(
+          options.diskReserveBytes(),
+          world.disk().usableBytes(options.dataDirectory().toAbsolutePath()),
+          progress.arrivingBytes(),
+          staged.lackedBytes(),
+          Objects.requireNonNull(staged.manifest()).totalBytes(),
+          kept.newestBytes() - copied,
+          kept.newestBytes() + older * copied);
     } catch (IOException unknown) {
-      return false;
+      return VolumePlan.Fit.NOWHERE;
     }
   }
 }

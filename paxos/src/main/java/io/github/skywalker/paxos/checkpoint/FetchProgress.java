@@ -4,12 +4,21 @@ import io.github.skywalker.api.GroupReport;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** How far the groups of a node have fetched checkpoints, for Rule G8. Thread: any. */
+/**
+ * How far the groups of a node have fetched checkpoints, and the space that these still need. Rules
+ * G8, C18. Thread: any.
+ */
 public final class FetchProgress {
 
+  /** A refusal for lack of room is repeated within this time while its cause lasts. */
+  private static final long REFUSAL_NANOS = 10_000_000_000L;
+
   private final Map<Integer, Long> mebibytes = new ConcurrentSkipListMap<>();
+  private final AtomicLong arrivingBytes = new AtomicLong();
+  private volatile @Nullable Long refusedAt;
 
   /** Returns the whole mebibytes of a transfer that are done; 0 if there is no transfer. */
   public static long mebibytesOf(GroupReport.@Nullable Fetching transfer) {
@@ -23,6 +32,25 @@ public final class FetchProgress {
     } else {
       mebibytes.put(group, done);
     }
+  }
+
+  /** Returns the size that all transfers will still write. */
+  public long arrivingBytes() {
+    return arrivingBytes.get();
+  }
+
+  void addArriving(long bytes) {
+    arrivingBytes.addAndGet(bytes);
+  }
+
+  void noteLackOfRoom(long nanos) {
+    refusedAt = nanos;
+  }
+
+  /** Returns whether a checkpoint was just refused for lack of room. */
+  public boolean lacksRoom(long nanos) {
+    Long last = refusedAt;
+    return last != null && nanos - last < REFUSAL_NANOS;
   }
 
   /** Returns a view of the values of {@link #mebibytesOf} that are not 0, by group. */

@@ -1,91 +1,139 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the newest intact checkpoint of a group, and deletes damaged ones. */
+/**
+ * Finds the checkpoint from which a replica starts. A checkpoint that is damaged, or contains a
+ * skipped command, is deleted if an earlier one and the log replace it. Otherwise it stays for its
+ * built-in state, so that the replica keeps its votes while it fetches another one. Rules H3, K5.
+ */
 public final class IntactCheckpoint {
 
   private static final Logger log = LoggerFactory.getLogger(IntactCheckpoint.class);
 
-  /** Decides about a checkpoint whose only known fault is a damaged immutable file. Rule C12. */
-  public interface Repair {
-
-    /** Returns whether the checkpoint is kept, for its built-in state only. */
-    boolean keeps(GroupImage image, Damage damage) throws IOException;
-  }
+  /**
+   * The checkpoint of the start.
+   *
+   * @param fault why no machine may load it; null if it is intact
+   */
+  public record Found(GroupImage image, @Nullable Fault fault) {}
 
   private IntactCheckpoint() {}
 
-  /** Like the other {@code find}, and deletes a checkpoint with a damaged immutable file too. */
-  public static @Nullable GroupImage find(
-      int group, GroupCheckpoints checkpoints, LongPredicate isToBeLoaded) throws IOException {
-    return find(group, checkpoints, isToBeLoaded, (image, damage) -> false);
-  }
-
   /**
-   * Reads the built-in state of the newest intact checkpoint.
+   * Reads the built-in state of the newest usable checkpoint.
    *
+   * @param logBeginsAfter the last instance that is deleted from the log
    * @param isToBeLoaded returns whether a machine will load the files of the checkpoint of an
    *     instance; only then are all files verified. The file with the executed requests is always
    *     loaded
-   * @return the state; null if there is no intact checkpoint
+   * @param canFetch returns whether one of these members can send another state
+   * @return null if there is no usable checkpoint
    */
-  public static @Nullable GroupImage find(
-      int group, GroupCheckpoints checkpoints, LongPredicate isToBeLoaded, Repair repair)
+  public static @Nullable Found find(
+      GroupCheckpoints checkpoints,
+      Skips skips,
+      long logBeginsAfter,
+      LongPredicate isToBeLoaded,
+      Predicate<Membership> canFetch)
       throws IOException {
-    for (long instance : checkpoints.instances()) {
+    List<Long> instances = checkpoints.instances();
+    for (int i = 0; i < instances.size(); i++) {
+      long instance = instances.get(i);
+      long earlier = i + 1 < instances.size() ? instances.get(i + 1) : 0;
+      String problem;
       try {
         CheckpointManifest manifest = checkpoints.manifest(instance);
         GroupImage image = imageOf(manifest);
-        boolean all = isToBeLoaded.test(instance);
-        Set<String> immutable = all ? checkpoints.immutableNames(manifest) : Set.of();
-        checkpoints.verify(
-            manifest, file -> all ? !immutable.contains(file.name()) : isAlwaysLoaded(file));
-        Damage damage = firstDamage(checkpoints, manifest, immutable);
-        if (damage != null && !repair.keeps(image, damage)) {
-          throw new DamagedException(damage.problem());
+        String mark = checkpoints.damagedFile();
+        if (mark != null) {
+          return new Found(image, Fault.ofMark(mark));
         }
-        return image;
+        boolean all = isToBeLoaded.test(instance);
+        Fault own = ownFault(checkpoints, manifest, skips, all);
+        // Earlier checkpoints may share a damaged immutable file.
+        Fault fault = own == null && all ? sharedFault(checkpoints, manifest) : own;
+        if (fault == null) {
+          deleteSkipped(checkpoints, skips);
+          return new Found(image, null);
+        } else if ((own == null || earlier < logBeginsAfter) && canFetch.test(image.membership())) {
+          return new Found(image, fault);
+        }
+        problem = fault.detail();
       } catch (DamagedException damaged) {
-        log.error(
-            "Group {}: the checkpoint of instance {} is damaged: {}. This node deletes it, and"
-                + " uses an earlier one if there is any.",
-            group,
-            instance,
-            damaged.getMessage());
-        checkpoints.delete(instance);
+        problem = describe(instance, damaged);
       }
+      log.error(
+          "Group {}: {}. This node deletes it, and uses an earlier one if there is any.",
+          checkpoints.group(),
+          problem);
+      checkpoints.delete(instance);
     }
     return null;
+  }
+
+  /** Returns a fault that no other checkpoint has; null if there is none. */
+  private static @Nullable Fault ownFault(
+      GroupCheckpoints checkpoints, CheckpointManifest manifest, Skips skips, boolean all)
+      throws IOException {
+    long instance = manifest.instance();
+    if (skips.span(instance)) {
+      return Fault.ofSkippedCheckpoint(instance);
+    }
+    try {
+      Set<String> immutable = all ? checkpoints.immutableNames(manifest) : Set.of();
+      checkpoints.verify(
+          manifest, file -> all ? !immutable.contains(file.name()) : isAlwaysLoaded(file));
+      return null;
+    } catch (DamagedException damaged) {
+      return Fault.ofCheckpoints(RepairCause.DAMAGED_FILE, describe(instance, damaged));
+    }
   }
 
   private static boolean isAlwaysLoaded(CheckpointManifest.Item file) {
     return CheckpointRequests.isFile(file) || file.name().equals(FeedDirectory.STATE);
   }
 
-  private static @Nullable Damage firstDamage(
-      GroupCheckpoints checkpoints, CheckpointManifest manifest, Set<String> files)
-      throws IOException {
-    for (String name : files) {
+  private static @Nullable Fault sharedFault(
+      GroupCheckpoints checkpoints, CheckpointManifest manifest) throws IOException {
+    for (String name : checkpoints.immutableNames(manifest)) {
       try {
         checkpoints.verify(manifest, file -> file.name().equals(name));
       } catch (DamagedException damaged) {
-        return new Damage(name, String.valueOf(damaged.getMessage()));
+        return Fault.ofFile(name, describe(manifest.instance(), damaged));
       }
     }
     return null;
+  }
+
+  private static String describe(long instance, DamagedException damaged) {
+    return "the checkpoint of instance " + instance + " is damaged: " + damaged.getMessage();
+  }
+
+  /** Deletes the earlier checkpoints that contain a skipped command. */
+  private static void deleteSkipped(GroupCheckpoints checkpoints, Skips skips) throws IOException {
+    for (long instance : checkpoints.instances()) {
+      if (skips.span(instance)) {
+        checkpoints.delete(instance);
+      }
+    }
   }
 
   /** Reads the built-in state in a manifest. */

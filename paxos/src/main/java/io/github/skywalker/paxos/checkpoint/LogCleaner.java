@@ -5,6 +5,7 @@ import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.Invariant;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,7 +34,6 @@ public final class LogCleaner {
   private final LongConsumer cleaned;
   private final Consumer<IOException> failed;
   private boolean paused;
-  private volatile long keptAfter = Long.MAX_VALUE;
 
   /** The instance up to which the log writer was asked to clean. */
   private long asked;
@@ -72,11 +72,6 @@ public final class LogCleaner {
     return paused;
   }
 
-  /** Keeps the instances above this one for another node, even if disk space is short. */
-  public void keepAfter(long instance) {
-    keptAfter = instance;
-  }
-
   /** Ends a {@link #pause}. */
   public synchronized void resume() {
     paused = false;
@@ -97,7 +92,7 @@ public final class LogCleaner {
   synchronized void cleanAll() {
     List<Long> kept = checkpoints.instances();
     if (!kept.isEmpty()) {
-      clean(Math.min(kept.get(0), keptAfter));
+      clean(kept.get(0));
     }
   }
 
@@ -122,6 +117,11 @@ public final class LogCleaner {
     if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
       return;
     }
+    Invariant.check(
+        upTo <= checkpoints.newest(),
+        "The log is cleaned up to %d, but the newest checkpoint is %d",
+        upTo,
+        checkpoints.newest());
     asked = upTo;
     writer.append(
         List.of(

@@ -26,17 +26,4 @@ public final class StoredSkips {
       return Skips.NONE;
     }
   }
-
-  /** Deletes the checkpoints in which a machine has executed a skipped command. Rule K5. */
-  public static void deleteOutdated(GroupCheckpoints kept, Skips skips) throws IOException {
-    for (long instance : kept.instances()) {
-      if (skips.span(instance)) {
-        log.warn(
-            "Group {}: the checkpoint of instance {} contains a skipped command, and is deleted.",
-            kept.group(),
-            instance);
-        kept.delete(instance);
-      }
-    }
-  }
 }

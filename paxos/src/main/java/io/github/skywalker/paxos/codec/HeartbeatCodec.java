@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.codec;
 
+import com.google.common.base.CharMatcher;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
@@ -25,6 +26,9 @@ public final class HeartbeatCodec {
 
   /** Far more than any cluster has. */
   private static final int MAX_LINKS = 30_000;
+
+  private static final int MAX_CONTENTS = 300;
+  private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
 
   private HeartbeatCodec() {}
 
@@ -74,7 +78,7 @@ public final class HeartbeatCodec {
   }
 
   /** Adds to an encoded heartbeat the space that this node has for a larger state. */
-  public static Envelope withSpace(Envelope encoded, FullDisks.Space space) {
+  public static Envelope withSpace(Envelope encoded, FullDisks.Space space, String contents) {
     if (space == FullDisks.Space.AMPLE) {
       return encoded;
     }
@@ -82,8 +86,15 @@ public final class HeartbeatCodec {
         .setHeartbeat(
             encoded.getHeartbeat().toBuilder()
                 .setDiskFull(space == FullDisks.Space.FULL)
+                .setDiskContents(contents)
                 .setDiskTight(space == FullDisks.Space.TIGHT))
         .build();
+  }
+
+  /** Returns the contents of the sender's disk, as text that is safe for logs and terminals. */
+  public static String readContents(io.github.skywalker.proto.Heartbeat heartbeat) {
+    String text = heartbeat.getDiskContents();
+    return text.length() <= MAX_CONTENTS && PRINTABLE.matchesAllOf(text) ? text : "";
   }
 
   /** Returns the space that the sender of a heartbeat has for a larger state. */

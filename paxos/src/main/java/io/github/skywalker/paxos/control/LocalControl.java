@@ -192,7 +192,7 @@ public final class LocalControl implements NodeControl {
     if (checkpointing == null) {
       return failed("the node keeps its data in memory only");
     }
-    return found.machineStop().waitsAtCommand()
+    return found.life().view().isWaiting()
         ? found
             .failedCommands()
             .lastForBackup()

@@ -124,9 +124,11 @@ record Difference(
     }
     text.append(
         " A machine may depend only on its values, not on clocks, random numbers or the order of a"
-            + " hash table. Correct the machine, and then replace the nodes that differ by new"
-            + " nodes, with"
-            + " \"skywalker replace-member\" or control().changeEverywhere.");
+            + " hash table. Correct the machine. "
+            + (isDecided
+                ? "The replicas that differ repair themselves if they can; see their logs."
+                : "Then decide which state is right, and replace the other nodes by new nodes, with"
+                    + " \"skywalker replace-member\" or control().changeEverywhere."));
     return text.toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.digest;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,12 +26,31 @@ final class GroupDigests {
   /** Whether this node is computing digests. */
   private boolean isComputing;
 
+  private StateComparison.Outvoted outvoted = (instance, majority) -> {};
+
   boolean isComputing() {
     return isComputing;
   }
 
-  void setComputing(boolean now) {
-    isComputing = now;
+  void beginComputing(StateComparison.Outvoted listener) {
+    isComputing = true;
+    outvoted = listener;
+  }
+
+  void endComputing() {
+    isComputing = false;
+  }
+
+  /** The digests of different versions of the code may differ although no node has a fault. */
+  void tellIfOutvoted(int self, long instance) {
+    Map<Integer, NodeDigests> all = digests.get(instance);
+    Difference found = all == null ? null : Difference.find(all.values(), members);
+    if (found != null
+        && found.isDecided()
+        && found.versions().isEmpty()
+        && found.suspects().contains(self)) {
+      outvoted.at(instance, List.copyOf(found.nodes().get(0)));
+    }
   }
 
   /**

@@ -56,9 +56,20 @@ public final class StateComparison {
    * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
    * @param members the present members of the group
    * @param hosts the ids of all nodes that are known to host the group
+   * @param outvoted is told if this state differs from that of a majority with the same code
    */
   public record Source(
-      List<Class<?>> machines, boolean hasLoaded, Set<Member> members, Set<Integer> hosts) {}
+      List<Class<?>> machines,
+      boolean hasLoaded,
+      Set<Member> members,
+      Set<Integer> hosts,
+      Outvoted outvoted) {}
+
+  /** Receives the news that the state of this node is the wrong one. Rule H2. */
+  public interface Outvoted {
+    /** Called with the nodes whose states were equal after the instance. Thread: any. */
+    void at(long instance, List<Integer> majority);
+  }
 
   private final int node;
   private final Network network;
@@ -121,7 +132,7 @@ public final class StateComparison {
     if (states.isEmpty()) {
       return;
     }
-    setComputing(group, true);
+    begin(group, source.outvoted);
     computing
         .apply(group)
         .execute(
@@ -132,13 +143,17 @@ public final class StateComparison {
                   publish(group, instance, digests, source);
                 }
               } finally {
-                setComputing(group, false);
+                end(group);
               }
             });
   }
 
-  private synchronized void setComputing(int group, boolean now) {
-    groups.computeIfAbsent(group, unused -> new GroupDigests()).setComputing(now);
+  private synchronized void begin(int group, Outvoted outvoted) {
+    groups.computeIfAbsent(group, unused -> new GroupDigests()).beginComputing(outvoted);
+  }
+
+  private synchronized void end(int group) {
+    groups.computeIfAbsent(group, unused -> new GroupDigests()).endComputing();
   }
 
   private static SortedMap<Integer, ByteString> compute(
@@ -229,6 +244,9 @@ public final class StateComparison {
             Difference difference = known == null ? null : known.report(instance);
             if (difference != null) {
               news.put(group, difference);
+            }
+            if (known != null) {
+              known.tellIfOutvoted(node, instance);
             }
           });
     }

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.feed;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedPosition;
@@ -19,8 +18,6 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.FeedStep;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -31,18 +28,15 @@ import java.util.function.Supplier;
  * Thread: any.
  */
 public final class GroupCalls {
-  /** The most bytes of the results of one delivery. The sender asks again for the others. */
-  public static final int MAX_RESULT_BYTES = 256 << 10;
-
   private final Group group;
   private final FeedState feed;
   private final MachineFeed machine;
 
-  private GroupCalls(Group group, FeedCall call) {
+  private GroupCalls(Group group) {
     this.group = group;
     this.feed = group.applier().feed();
     this.machine = group.applier().machineFeed();
-    if (machine.machineId() == Entry.TOMBSTONE && !call.hasDeliver()) {
+    if (machine.machineId() == Entry.TOMBSTONE) {
       throw new IllegalArgumentException(
           "group " + group.id() + " has no feed. Override StateMachine.feedOptions in its machine");
     }
@@ -56,7 +50,7 @@ public final class GroupCalls {
    * @throws IllegalArgumentException if the group has no feed
    */
   public static Supplier<byte[]> question(Group group, FeedCall call, FeedAnswer known) {
-    GroupCalls calls = new GroupCalls(group, call);
+    GroupCalls calls = new GroupCalls(group);
     return calls.ifActive(
         () -> calls.answer(call.getQuery()).mergeFrom(known).build().toByteArray());
   }
@@ -67,7 +61,7 @@ public final class GroupCalls {
    */
   public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
     try {
-      return new GroupCalls(group, call).serve(call);
+      return new GroupCalls(group).serve(call);
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
@@ -85,8 +79,9 @@ public final class GroupCalls {
           change(
               FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
               FeedAnswer::getDefaultInstance);
-      case DELIVER -> deliver(call.getDeliver());
-      case QUERY, LIST, TABLES, CALL_NOT_SET ->
+      case TRIM ->
+          change(FeedStep.newBuilder().setTrim(call.getTrim()), FeedAnswer::getDefaultInstance);
+      case QUERY, LIST, CALL_NOT_SET ->
           throw new IllegalArgumentException("the kind of the call is unknown");
     };
   }
@@ -98,13 +93,14 @@ public final class GroupCalls {
   private <T> Supplier<T> ifActive(Supplier<T> function) {
     return () -> {
       if (!group.applier().machineFeed().isActive()) {
-        throw notActive();
+        throw notActive(group);
       }
       return function.get();
     };
   }
 
-  private NodeException notActive() {
+  /** Returns the failure of a call to a feed that does not exist yet. */
+  public static NodeException notActive(Group group) {
     return new NodeException(
         Status.UNAVAILABLE,
         "group " + group.id() + " has not started, or has not reached FeedOptions.sinceVersion");
@@ -190,7 +186,7 @@ public final class GroupCalls {
     // Before that version, a member may have a library that does not know the entry.
     return machine.isActiveIn(group.view().versions())
         ? propose(group, Entry.TOMBSTONE, List.of(step.build())).thenApply(executed -> answer.get())
-        : CompletableFuture.failedFuture(notActive());
+        : CompletableFuture.failedFuture(notActive(group));
   }
 
   /** Proposes steps. The future completes when this replica has executed at least one of them. */
@@ -204,46 +200,5 @@ public final class GroupCalls {
                 throw new NodeException(result.status(), result.detail());
               }
             });
-  }
-
-  /* Messages. Rule O6. */
-
-  private CompletableFuture<FeedAnswer> deliver(FeedCall.Delivery delivery) {
-    boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
-    if (hasFeed && !machine.isActiveIn(group.view().versions())) {
-      return CompletableFuture.failedFuture(notActive());
-    }
-    FeedAnswer known = resultsOf(delivery);
-    if (known.getResultsCount() > 0) {
-      return CompletableFuture.completedFuture(known);
-    }
-    FeedStep.Deliver.Builder next =
-        FeedStep.Deliver.newBuilder()
-            .setName(delivery.getName())
-            .setAnswered(delivery.getAnswered());
-    List<FeedStep> steps = new ArrayList<>();
-    for (ByteString command : delivery.getCommandsList()) {
-      next.setNumber(delivery.getAnswered().getUpTo() + steps.size() + 1)
-          .setCommand(hasFeed ? command : ByteString.EMPTY);
-      steps.add(FeedStep.newBuilder().setDeliver(next).build());
-    }
-    if (steps.isEmpty()) {
-      steps.add(FeedStep.newBuilder().setDeliver(next).build());
-    }
-    return propose(group, machine.machineId(), steps).thenApply(executed -> resultsOf(delivery));
-  }
-
-  private FeedAnswer resultsOf(FeedCall.Delivery delivery) {
-    try {
-      return FeedAnswer.newBuilder()
-          .addAllResults(
-              feed.received()
-                  .resultsAfter(
-                      delivery.getAnswered(), delivery.getCommandsCount(), MAX_RESULT_BYTES))
-          .build();
-    } catch (IOException unreadable) {
-      throw new NodeException(
-          Status.UNAVAILABLE, "the output of a message cannot be read: " + unreadable.getMessage());
-    }
   }
 }

@@ -18,7 +18,8 @@ public interface WatchedGroups {
   record Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
     /** Returns the place of a static group, which is null if it is not open. */
     public static Place ofStatic(@Nullable Group group) {
-      return new Place(group, group == null, null);
+      return new Place(
+          group == null || group.life().view().isRebuilding() ? null : group, group == null, null);
     }
   }
 

@@ -4,7 +4,6 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.FailedCommand.Replica;
 import io.github.skywalker.api.FailedCommand.State;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
@@ -39,21 +38,25 @@ public final class FailedCommands {
 
   private final GroupContext context;
   private final Group group;
-  private final MachineStop stop;
+  private final LifeLoop life;
 
-  FailedCommands(GroupContext context, Group group) {
+  /** Whether all nodes answer surveys, and know the entry that skips a command. */
+  private final boolean hasFormat;
+
+  FailedCommands(GroupContext context, Group group, boolean hasFormat) {
     this.context = context;
     this.group = group;
-    this.stop = group.machineStop();
+    this.life = group.life();
+    this.hasFormat = hasFormat;
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#failedCommand}. */
   public CompletableFuture<FailedCommand> describe() {
     CompletableFuture<FailedCommand> result = new CompletableFuture<>();
-    MachineFailure failure = stop.failure();
+    MachineFailure failure = life.view().failure();
     if (failure == null) {
       result.completeExceptionally(new NodeException(Status.CONFLICT, noFailure()));
-    } else if (!stop.canWait()) {
+    } else if (!hasFormat) {
       result.complete(describe(failure, Map.of()));
     } else {
       ask(
@@ -66,11 +69,16 @@ public final class FailedCommands {
   }
 
   private void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
-    context.loop().execute(() -> stop.survey().ask(then));
+    context.loop().execute(() -> group.survey().ask(then));
+  }
+
+  private boolean hasMajorityFailed(MachineFailure failure, Map<Integer, MachinesTold> answers) {
+    return ReplicaSurvey.read(answers)
+        .hasMajorityFailed(failure.instance(), context.node(), group.roles().full());
   }
 
   private String noFailure() {
-    String outdated = stop.reason();
+    String outdated = life.view().stopReason();
     return outdated != null
         ? outdated
         : "no machine of group "
@@ -82,11 +90,8 @@ public final class FailedCommands {
 
   private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     SortedMap<Integer, Replica> replicas = new TreeMap<>();
-    for (Member member : group.view().membership().members()) {
-      int node = member.nodeId();
-      if (!stop.survey().isWitness(node)) {
-        replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
-      }
+    for (int node : group.roles().full()) {
+      replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
     }
     answers.forEach((node, answer) -> replicas.put(node, replica(node, answer, failure)));
     int self = context.node();
@@ -102,7 +107,7 @@ public final class FailedCommands {
 
   private static Replica replica(int node, MachinesTold answer, MachineFailure failure) {
     String applied = "it has executed up to instance " + answer.getAppliedUpTo();
-    if (MachineStop.hasExecuted(answer, failure)) {
+    if (ReplicaSurvey.read(answer).hasExecuted(failure.instance())) {
       return new Replica(node, State.EXECUTED, List.of(), applied);
     }
     if (answer.getFailedAt() == failure.instance()) {
@@ -136,7 +141,7 @@ public final class FailedCommands {
     }
 
     void attempt() {
-      MachineFailure failure = stop.failure();
+      MachineFailure failure = life.view().failure();
       if (endIfSkipped()) {
         return;
       }
@@ -146,14 +151,14 @@ public final class FailedCommands {
         end(
             Status.CONFLICT,
             "this is not the failed command: " + failure.describe() + commandsOf(failure));
-      } else if (!stop.canWait()) {
+      } else if (!hasFormat) {
         end(
             Status.UNAVAILABLE,
             "a command can be skipped only by nodes with data directories in format 4: finalize the"
                 + " upgrade, and restart the nodes of the group");
       } else {
         long next = group.view().chosenUpTo() + 1; // Before the survey: Rule K3.
-        stop.survey().ask(answers -> decide(failure, answers, next));
+        group.survey().ask(answers -> decide(failure, answers, next));
       }
     }
 
@@ -171,7 +176,7 @@ public final class FailedCommands {
             "node "
                 + context.node()
                 + " does not vote in the group. Repeat the call on a member that does");
-      } else if (!stop.isMajority(failure, answers)) {
+      } else if (!hasMajorityFailed(failure, answers)) {
         end(
             Status.UNAVAILABLE,
             "no majority of the members has failed at the command. Start more of them");
@@ -197,8 +202,8 @@ public final class FailedCommands {
             "the nodes "
                 + executed
                 + " have executed the command, or have failed at another one. So the fault is one"
-                + " of single replicas, and the command is not skipped. Repair or replace these"
-                + " replicas");
+                + " of single replicas, and the command is not skipped. These replicas fetch"
+                + " the state of another one, or need a corrected machine");
       }
       List<Integer> behind = nodes(replicas, each -> each.state() == State.BEHIND);
       if (!behind.isEmpty()) {
@@ -281,13 +286,12 @@ public final class FailedCommands {
     CompletableFuture<Long> result = new CompletableFuture<>();
     ask(
         answers -> {
-          MachineFailure failure = stop.failure();
+          MachineFailure failure = life.view().failure();
           long readable = group.readableUpTo();
           if (failure != null
               && readable >= failure.instance()
-              && stop.isMajority(failure, answers)
-              && answers.values().stream()
-                  .noneMatch(each -> MachineStop.hasExecuted(each, failure))) {
+              && hasMajorityFailed(failure, answers)
+              && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())) {
             context.callbacks().execute(() -> result.complete(readable));
           } else {
             NodeException refusal =

@@ -4,55 +4,71 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.checkpoint.CheckpointReceiver;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.peers.Grants;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Passes the checkpoints that other nodes offer or send to the replica of a group. Thread: any. */
-record FetchingGroup(Group group) implements CheckpointReceiver {
-
-  @Override
-  public int id() {
-    return group.id();
-  }
+/**
+ * Passes the checkpoints that other nodes offer or send to the core and the life of a replica.
+ * Thread: any.
+ *
+ * @param core steps the core on the group loop
+ */
+record FetchingGroup(
+    int id, Supplier<GroupView> view, Consumer<Event> core, LifeLoop life, Grants grants)
+    implements CheckpointReceiver {
 
   @Override
   public boolean needs(long instance) {
-    return instance > group.view().chosenUpTo() || group.repair().needs(instance);
+    return instance > view.get().chosenUpTo() || repairs(instance);
+  }
+
+  private boolean repairs(long instance) {
+    long wanted = life.view().wantedInstance();
+    return wanted > 0 && instance >= wanted && view.get().dispute() == null;
   }
 
   @Override
   public Membership founding() {
-    return group.view().founding();
+    return view.get().founding();
   }
 
   @Override
   public void install(int peer, GroupImage image, OptionalInt lastChecksum) {
-    group.groupLoop().post(new Event.Install(peer, image, lastChecksum));
-    group.repair().received(image.instance());
+    core.accept(new Event.Install(peer, image, lastChecksum));
+    life.post(new LifeEvent.StateReceived(image.instance()));
   }
 
   @Override
   public void compare(int peer, long instance, int checksum) {
-    group.groupLoop().post(new Event.PeerChecksum(peer, instance, checksum));
+    core.accept(new Event.PeerChecksum(peer, instance, checksum));
   }
 
   @Override
   public boolean admits(int peer, GroupImage image, OptionalInt lastChecksum) {
-    if (group.repair().needs(image.instance()) && image.instance() <= group.view().chosenUpTo()) {
+    if (repairs(image.instance()) && image.instance() <= view.get().chosenUpTo()) {
       lastChecksum.ifPresent(last -> compare(peer, image.instance(), last));
     }
-    boolean contradicts = group.view().isContradictedBy(image);
+    boolean contradicts = view.get().isContradictedBy(image);
     if (contradicts) {
-      group.groupLoop().post(new Event.Contradicted(peer));
+      core.accept(new Event.Contradicted(peer));
     }
     return !contradicts;
   }
 
   @Override
   public boolean offered(int peer) {
-    boolean disagrees = group.view().dispute() != null;
+    boolean disagrees = view.get().dispute() != null;
     if (disagrees) {
-      group.groupLoop().post(new Event.Deleted(peer));
+      core.accept(new Event.Deleted(peer));
     }
     return !disagrees;
+  }
+
+  @Override
+  public void fitsOnlyInPlace(GroupImage image, long bytes) {
+    life.post(new LifeEvent.RoomLacked(bytes, grants.rolesOf(image.membership()).full()));
   }
 }

@@ -1,11 +1,13 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
@@ -17,8 +19,15 @@ import io.github.skywalker.paxos.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.Life;
+import io.github.skywalker.paxos.life.LifeEffect;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.life.Setup;
+import io.github.skywalker.paxos.life.Situation;
 import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -27,10 +36,13 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +70,10 @@ public final class Group {
   private final @Nullable GroupCheckpointing checkpointing;
   private final GroupLoop groupLoop;
   private final GroupShutdown shutdown;
-  private final MachineStop machineStop;
-  private final DamageRepair repair;
+  private final LifeLoop life;
+  private final ReplicaSurvey survey;
+  private final @Nullable RebuildSteps rebuild;
+  private final LifeEffects effects;
   private final OutcomeHandler outcomes;
   private final @Nullable GroupCheckpoints kept;
 
@@ -67,11 +81,13 @@ public final class Group {
    * Creates a group that does not take part yet.
    *
    * @param kept the checkpoints of the group; null if the node keeps its data in memory only
+   * @param skips the skipped commands that the replica has stored
    */
   Group(
       GroupOptions options,
       Replica replica,
       @Nullable GroupCheckpoints kept,
+      Skips skips,
       NodeServices services) {
     NodeResources resources = services.resources();
     LogStore store = resources.storage().log();
@@ -90,10 +106,10 @@ public final class Group {
             resources.writer(),
             resources.loops().logHandoffOf(id),
             this::logFailed);
-    this.machineStop = new MachineStop(context, services, this, kept);
-    this.repair = new DamageRepair(context, services, this, kept);
+    this.life =
+        new LifeLoop(new Life(setup(), skips), context.loop(), this::situation, this::carryOut);
     this.proposals = createProposals();
-    MachineResults results = new MachineResults(options, services, this, proposals);
+    MachineResults results = new MachineResults(options, services, this, life, proposals);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
@@ -105,7 +121,7 @@ public final class Group {
                 kept == null
                     ? null
                     : new FeedFiles(
-                        new FeedDirectory(kept), resources.eventBlocks(), repair::found),
+                        new FeedDirectory(kept), resources.eventBlocks(), this::damaged),
                 services.limits().backlogs()::onSent,
                 services.limits().results(),
                 resources.storage().messages()),
@@ -113,6 +129,8 @@ public final class Group {
             context.clock(),
             this::readFromLog,
             results);
+    applier.skip(skips);
+    this.survey = new ReplicaSurvey(context, services, this::view, life, applier);
     this.reads =
         new GroupReads(
             context, services.limits().reads(), services.limits().results(), applier, this::step);
@@ -125,10 +143,52 @@ public final class Group {
     replica.setDeliveries(new GroupDeliveries(services, checkpointing));
     this.outcomes = new OutcomeHandler(context, services.changes(), this, applier, checkpoints);
     this.groupLoop =
-        new GroupLoop(context, services, replica, groupLog, outcomes, checkpoints, this::announce);
-    MachineLife life = resources.machines().of(options);
+        new GroupLoop(
+            context, services, replica, life, groupLog, outcomes, checkpoints, this::announce);
+    MachineLife machines = resources.machines().of(options);
     this.shutdown =
-        new GroupShutdown(this, context.loop(), results, services.peers().comparison(), lane, life);
+        new GroupShutdown(
+            this, context.loop(), results, services.peers().comparison(), lane, machines);
+    this.rebuild =
+        kept == null || checkpoints == null
+            ? null
+            : new RebuildSteps(
+                context, services, life, groupLoop, outcomes, shutdown, kept, checkpoints);
+    this.effects =
+        new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, this::announce);
+  }
+
+  private Setup setup() {
+    GroupOptions options = context.options();
+    boolean isManaged = services.resources().options().managed().isPresent();
+    return new Setup(
+        options.id(),
+        context.node(),
+        !isManaged || options.id() < Catalog.GROUP
+            ? Setup.Origin.PROGRAM
+            : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
+        options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
+        Applier.canDiscard(options.machines()),
+        options.retryPeriod().toNanos());
+  }
+
+  private Situation situation() {
+    GroupView view = view();
+    long newest = kept == null ? 0 : kept.newest();
+    long deleted = services.resources().storage().log().cleanedUpTo(id());
+    return new Situation(
+        context.clock().nanos(),
+        kept != null && services.canRepair(),
+        roles().full(),
+        view.chosenUpTo(),
+        Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
+        newest,
+        view.leads(),
+        checkpointing != null && checkpointing.fetching().isArriving());
+  }
+
+  private void carryOut(LifeEffect effect) {
+    effect.to(effects);
   }
 
   private GroupVersions createVersions() {
@@ -194,11 +254,13 @@ public final class Group {
         transport.sender(
             kept,
             inUse,
-            damage -> repair().found(damage),
+            this::damaged,
             isWitness(),
             node -> id() != Catalog.GROUP && services.peers().grants().isWitness(node)),
         transport.fetcher(
-            new FetchingGroup(this), kept, context.options().retryPeriod().toNanos()));
+            new FetchingGroup(id(), this::view, this::post, life, services.peers().grants()),
+            kept,
+            context.options().retryPeriod().toNanos()));
   }
 
   private final class Hint implements LogHint {
@@ -215,7 +277,7 @@ public final class Group {
 
   /** Machines that lag read from the log, even if a received checkpoint covers the values. */
   private long deletableUpTo() {
-    long applied = applier.appliedUpTo();
+    long applied = life.view().needsMachines() ? view().chosenUpTo() : applier.appliedUpTo();
     return isWitness()
         ? Math.min(applied, services.peers().witnessLog().deletableUpTo(id(), view().membership()))
         : applied;
@@ -240,6 +302,10 @@ public final class Group {
     groupLoop.step(event);
   }
 
+  private void post(Event event) {
+    groupLoop.post(event);
+  }
+
   /** Proposes everything that users have proposed since the last call. Thread: group loop. */
   void takeProposals() {
     step(new Event.Propose(proposals.drain()));
@@ -258,6 +324,11 @@ public final class Group {
     return groupLog.readableUpTo(view().chosenUpTo());
   }
 
+  /** Names the full disks of the members, and their contents; empty if there are none. */
+  public String fullDisks() {
+    return services.peers().shortages().disks().describe(view().membership());
+  }
+
   /** Reads a chosen value that the log holds on disk. */
   public Value readChosen(long instance) throws IOException {
     return groupLog.read(instance);
@@ -267,21 +338,52 @@ public final class Group {
     return outcomes;
   }
 
-  public MachineStop machineStop() {
-    return machineStop;
+  public LifeLoop life() {
+    return life;
   }
 
-  /** Returns a new renewal. Use it only while {@link MachineStop#needsNewMachines}. */
-  public MachineRenewal renewal() {
-    return new MachineRenewal(context, services, this, Objects.requireNonNull(kept));
+  public ReplicaSurvey survey() {
+    return survey;
   }
 
-  public DamageRepair repair() {
-    return repair;
+  /** The members, by their roles. */
+  public MemberRoles roles() {
+    return services.peers().grants().rolesOf(view().membership());
+  }
+
+  /**
+   * Closes the machines, and creates new ones. Call it only while {@link LifeView#needsMachines}.
+   *
+   * @param create creates the machines and the listeners, on a thread that may block
+   * @return completed when the life of the replica has the result
+   */
+  public CompletableFuture<Void> createMachines(Callable<GroupOptions> create) {
+    return Objects.requireNonNull(rebuild).createMachines(create);
+  }
+
+  /** Returns a new scan of the immutable files; empty if there are none. */
+  public Optional<ImmutableFileScan> scan() {
+    return kept != null && kept.hasImmutableFiles()
+        ? Optional.of(new ImmutableFileScan(kept))
+        : Optional.empty();
+  }
+
+  /** Reports a damaged file that the state shares with the checkpoints. */
+  public void damaged(ImmutableFileScan.Damage damage) {
+    life.post(new LifeEvent.FaultFound(Fault.ofFile(damage.file(), damage.problem())));
+  }
+
+  /** Answers the request of another node for a checkpoint. Thread: the loop for transfers. */
+  public void offerCheckpoint(int node, long instance) {
+    GroupCheckpointing parts = checkpointing;
+    if (parts != null && instance > 0) {
+      parts.sending().offer(node, instance);
+      context.loop().execute(() -> parts.checkpoints().takeFrom(instance));
+    }
   }
 
   public FailedCommands failedCommands() {
-    return new FailedCommands(context, this);
+    return new FailedCommands(context, this, kept != null && services.canRepair());
   }
 
   ApplicationWatch applicationWatch() {
@@ -399,8 +501,7 @@ public final class Group {
     boolean calls = proposals.watch();
     return isDelayed
         || calls
-        || (readOnly.view().participation() != Participation.ENDED
-            && applier.appliedUpTo() < view().chosenUpTo());
+        || (!life.view().isStopped() && applier.appliedUpTo() < view().chosenUpTo());
   }
 
   public GroupShutdown shutdown() {
@@ -409,6 +510,6 @@ public final class Group {
 
   void endChanges() {
     changes.end();
-    machineStop.survey().end();
+    survey.end();
   }
 }

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
@@ -16,6 +17,7 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,7 @@ public final class GroupLoop {
   private final RunLoop loop;
   private final Clock clock;
   private final Replica replica;
+  private final LifeLoop life;
   private final ReplicaLog groupLog;
   private final GroupSender sender;
   private final OutcomeHandler outcomeHandler;
@@ -71,7 +74,6 @@ public final class GroupLoop {
 
   private volatile long coveredUpTo;
   private volatile GroupView view;
-  private volatile boolean takesPart;
 
   /**
    * Creates the loop of a group that does not take part yet.
@@ -84,6 +86,7 @@ public final class GroupLoop {
       GroupContext context,
       NodeServices services,
       Replica replica,
+      LifeLoop life,
       ReplicaLog groupLog,
       OutcomeHandler outcomeHandler,
       @Nullable CheckpointScheduler checkpoints,
@@ -94,6 +97,7 @@ public final class GroupLoop {
     this.loop = context.loop();
     this.clock = context.clock();
     this.replica = replica;
+    this.life = life;
     this.groupLog = groupLog;
     this.outcomeHandler = outcomeHandler;
     this.applier = outcomeHandler.applier();
@@ -171,7 +175,7 @@ public final class GroupLoop {
             this::step);
   }
 
-  /** Makes the heartbeats tell when a group that has returned to this node votes again. */
+  /** Makes the heartbeats tell when a replica that learns its values again votes. */
   void announceWhenVoting() {
     returns = true;
   }
@@ -207,7 +211,7 @@ public final class GroupLoop {
   void opened(@Nullable String found) {
     fault = found;
     groupLog.stored(replica.chosenUpTo());
-    view = GroupView.of(replica);
+    publish();
     String why = found != null ? found : replica.damage();
     if (why == null && replica.onlyLearns()) {
       why =
@@ -227,7 +231,7 @@ public final class GroupLoop {
         () -> {
           List<Event> waiting = early;
           early = null;
-          takesPart = true;
+          life.step(new LifeEvent.Started());
           if (lostValueReader != null) {
             announce.run();
           }
@@ -240,11 +244,6 @@ public final class GroupLoop {
             outcomeHandler.onlyLearns(damage);
           }
         });
-  }
-
-  /** Returns whether the group was started. Thread: any. */
-  public boolean takesPart() {
-    return takesPart;
   }
 
   /* Events. */
@@ -347,7 +346,7 @@ public final class GroupLoop {
       trace.stepped(event, ready);
     }
     Phase before = view.phase();
-    view = GroupView.of(replica); // Before the answers, so that their receivers see the change.
+    publish(); // Before the answers, so that their receivers see the change.
     if (view.phase() == Phase.PREPARING && before != Phase.PREPARING) {
       services.resources().observer().preparing(options.id(), view.promised().round());
     }
@@ -380,6 +379,17 @@ public final class GroupLoop {
     }
     if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
       tellReadable();
+    }
+  }
+
+  /** Takes a new view, and tells the life if the replica has begun or ceased to vote. */
+  private void publish() {
+    GroupView before = view;
+    GroupView now = GroupView.of(replica);
+    view = now;
+    if (now.participation() != before.participation()
+        || !Objects.equals(now.whyNotVoting(), before.whyNotVoting())) {
+      life.step(new LifeEvent.VotingChanged(now.participation(), now.whyNotVoting()));
     }
   }
 

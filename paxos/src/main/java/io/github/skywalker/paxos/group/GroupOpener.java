@@ -3,14 +3,18 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.storage.LogRecord;
@@ -136,12 +140,10 @@ public final class GroupOpener {
             services.peers().shortages(),
             services.limits().elections());
     GroupCheckpoints kept = storage.checkpoints(group.id());
-    Group opened = new Group(group, replica, kept, services);
+    Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
+    Group opened = new Group(group, replica, kept, skips, services);
     replica.onTurn(opened.groupLoop()::grantsChanged);
-    opened.repair().opening();
     if (kept != null) {
-      opened.applier().skip(StoredSkips.read(kept));
-      StoredSkips.deleteOutdated(kept, opened.applier().skips());
       opened.applier().resumeFeed(!kept.isLoading() && !kept.isDamaged() && !returns);
     }
     long hint = state == null ? 0 : state.hint();
@@ -160,7 +162,6 @@ public final class GroupOpener {
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
     replica.setLagBudget(services.limits().lagBudget());
     opened.groupLoop().opened(fault);
-    opened.repair().opened();
     return opened;
   }
 
@@ -252,7 +253,7 @@ public final class GroupOpener {
       if (fault == null && damage == null) {
         fault = replay(store, hint, last, losses, replica, opened, progress);
       }
-      if (fault == null && found == null && damage == null && replica.damage() == null) {
+      if (fault == null && found == null && damage == null && !replica.onlyLearns()) {
         noteApplied(store, applied, last, replica);
       }
     } catch (DamagedException unreadable) {
@@ -302,13 +303,20 @@ public final class GroupOpener {
       throws IOException {
     boolean trusted = !kept.isLoading(); // Rule C6.
     long held = opened.applier().leastExecuted();
-    GroupImage image =
+    IntactCheckpoint.Found found =
         IntactCheckpoint.find(
-            group.id(),
             kept,
+            opened.applier().skips(),
+            store.cleanedUpTo(group.id()),
             instance -> !trusted || held < instance,
-            opened.repair()::foundAtStart);
-    if (image != null) {
+            services::canFetchState);
+    String mark = kept.damagedFile();
+    Fault fault = mark != null ? Fault.ofMark(mark) : found == null ? null : found.fault();
+    if (fault != null) { // Stops the machines, so that they do not load the checkpoint.
+      opened.life().step(new LifeEvent.FaultFound(fault));
+    }
+    if (found != null) {
+      GroupImage image = found.image();
       opened.newMachines().loaded(CheckpointMachines.of(kept, image.instance()));
       OptionalInt lastChecksum = LastValueMark.read(kept.manifest(image.instance()));
       opened.groupLoop().replay(replica.replayCheckpoint(image), trusted, maxHeldBytes());
@@ -318,6 +326,14 @@ public final class GroupOpener {
           || (losses != null && losses.isDoubtfulWithin(cleaned, image.instance()))) {
         opened.groupLoop().cover(image.instance());
       }
+    }
+    if (canFetchLostState(store, replica, opened)) { // Rule H3.
+      String detail = "no intact checkpoint covers the deleted part of its log";
+      opened
+          .life()
+          .step(new LifeEvent.FaultFound(Fault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail)));
+    } else if (found != null || fault != null) {
+      return null;
     } else if (!trusted && opened.applier().heldUpTo() > 0) {
       return opened.applier().skips().isEmpty()
           ? "its machines were loading a checkpoint when the node stopped, and the checkpoint no"
@@ -329,6 +345,14 @@ public final class GroupOpener {
       kept.noteLoaded(); // The machines are empty.
     }
     return null;
+  }
+
+  /** Whether no checkpoint covers the deleted part of an intact log, and another node has one. */
+  private boolean canFetchLostState(LogStore store, Replica replica, Group opened) {
+    return replica.chosenUpTo() < store.cleanedUpTo(group.id())
+        && store.damageOf(group.id()) == null
+        && !opened.isWitness()
+        && services.canFetchState(replica.state().membership());
   }
 
   /**
@@ -348,7 +372,11 @@ public final class GroupOpener {
       Progress progress)
       throws IOException {
     long covered = replica.chosenUpTo();
-    if (covered < store.cleanedUpTo(group.id())) {
+    if (canFetchLostState(store, replica, opened)) { // The votes above the hint are complete.
+      covered = Math.max(hint, store.cleanedUpTo(group.id()));
+      replica.learnAgain(covered);
+      opened.groupLoop().announceWhenVoting();
+    } else if (covered < store.cleanedUpTo(group.id())) {
       replica.learnOnly(
           "Its log was cleaned up to instance "
               + store.cleanedUpTo(group.id())

@@ -125,7 +125,7 @@ public final class GroupShutdown {
    * <p>A group that was not started writes nothing: its promise may be unreadable.
    */
   private boolean needsHint() {
-    return groupLoop.takesPart()
+    return group.life().view().hasStarted()
         && checkpointing != null
         && checkpointing.checkpoints().space().linksMuch();
   }

@@ -10,6 +10,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ final class MachineResults implements ApplyListener {
 
   private final GroupOptions options;
   private final Group group;
+  private final LifeLoop life;
   private final Proposals proposals;
   private final Probe probe;
   private final NodeObserver observer;
@@ -44,13 +46,22 @@ final class MachineResults implements ApplyListener {
   /** The answers to the entries of the value that is being applied. */
   private List<Proposals.Answer> answers = new ArrayList<>();
 
-  MachineResults(GroupOptions options, NodeServices services, Group group, Proposals proposals) {
+  /** The detail of these answers. */
+  private String fullDisks = "";
+
+  MachineResults(
+      GroupOptions options,
+      NodeServices services,
+      Group group,
+      LifeLoop life,
+      Proposals proposals) {
     this.options = options;
     this.group = group;
+    this.life = life;
     this.proposals = proposals;
     this.probe = services.probe();
     this.observer = services.resources().observer();
-    this.stateCapture = new StateCapture(options, services.peers().comparison(), group::view);
+    this.stateCapture = new StateCapture(options, services.peers().comparison(), group::view, life);
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -81,7 +92,7 @@ final class MachineResults implements ApplyListener {
       case EXECUTE ->
           output instanceof FirstResult first
               ? result(first)
-              : new ProposeResult(Status.OK, instance, output, Optional.empty(), "");
+              : new ProposeResult(Status.OK, instance, output, Optional.empty(), fullDisks());
       case CANCEL ->
           ProposeResult.of(Status.CANCELLED, "not executed before its deadline, and never will be");
       case FENCED ->
@@ -89,6 +100,14 @@ final class MachineResults implements ApplyListener {
       case SKIP ->
           throw new IllegalStateException("A skipped entry must not have a waiting caller");
     };
+  }
+
+  /** A machine refuses a command alike on all replicas, so only the detail can name the cause. */
+  private String fullDisks() {
+    if (answers.isEmpty()) {
+      fullDisks = group.fullDisks();
+    }
+    return fullDisks;
   }
 
   private static ProposeResult result(FirstResult first) {
@@ -134,7 +153,7 @@ final class MachineResults implements ApplyListener {
   @Override
   public void lost(Caller caller) {
     Status status = stopped && !nodeLeaves ? Status.STOPPED : Status.HALTED;
-    String cause = group.machineStop().reason();
+    String cause = life.view().stopReason();
     proposals.answer(
         caller,
         ProposeResult.of(
@@ -154,13 +173,13 @@ final class MachineResults implements ApplyListener {
   @Override
   public void failed(long instance, String why, @Nullable Throwable fault) {
     noteFailure(instance, fault);
-    group.groupLoop().post(new Event.Halt(why));
+    life.post(new LifeEvent.ApplyFailed(why));
   }
 
   @Override
   public void machineFailed(MachineFailure failure) {
     noteFailure(failure.instance(), failure.thrown());
-    group.machineStop().failed(failure);
+    life.stepAtOnce(new LifeEvent.MachineFailed(failure)); // Its callers get the reason next.
   }
 
   private void noteFailure(long instance, @Nullable Throwable fault) {

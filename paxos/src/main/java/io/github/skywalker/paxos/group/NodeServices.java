@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
@@ -44,6 +45,16 @@ public record NodeServices(
             limits.elections,
             limits.tailShare);
     return new NodeServices(resources, peers, own, changes, results, probe);
+  }
+
+  /** Returns whether all nodes answer surveys and requests for a state, as from format 4 on. */
+  boolean canRepair() {
+    return resources.storage().directory().finalizedFormat() >= 4;
+  }
+
+  /** Returns whether one of some members can send its state to this node. Rule H2. */
+  boolean canFetchState(Membership members) {
+    return canRepair() && !peers.grants.rolesOf(members).fullExcept(resources.nodeId()).isEmpty();
   }
 
   /**

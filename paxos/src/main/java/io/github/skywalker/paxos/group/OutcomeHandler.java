@@ -9,10 +9,12 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Callers;
+import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.core.Outcome;
+import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -95,7 +97,7 @@ final class OutcomeHandler implements Outcome.Handler {
       applier.add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
     } else {
       // Before the value is added: outdated machines must not execute it.
-      group.machineStop().decided(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
+      learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
       applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
       group.newMachines().decided(value, outcome.verdicts());
     }
@@ -106,9 +108,16 @@ final class OutcomeHandler implements Outcome.Handler {
     group.announce();
   }
 
+  private void learn(Skips decisions, long addedUpTo) {
+    for (int i = 0; i < decisions.all().size(); i++) {
+      Skip skip = decisions.all().get(i);
+      group.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo()));
+    }
+  }
+
   @Override
   public void installed(Outcome.Installed outcome) {
-    group.machineStop().installed(outcome.instance());
+    group.life().step(new LifeEvent.Installed(outcome.instance()));
     Objects.requireNonNull(
             checkpoints, "A checkpoint was installed in a group that is kept in memory only")
         .load(outcome.instance(), outcome.time(), machinesTrusted);
@@ -148,11 +157,6 @@ final class OutcomeHandler implements Outcome.Handler {
   public void masterChanged(Outcome.MasterChanged outcome) {
     changes.masterChanged();
     tellMaster();
-  }
-
-  /** Returns the options with the present machines and listeners. */
-  GroupOptions options() {
-    return options;
   }
 
   /** Replaces the listeners by those of new machines, and tells them the present state. */
@@ -264,7 +268,7 @@ final class OutcomeHandler implements Outcome.Handler {
     }
     group.announce(); // Tells the peers that the group has ended on this node.
     group.reads().end(Status.HALTED, outcome.reason());
-    if (!group.machineStop().hasTold()) {
+    if (!group.life().view().hasTold()) {
       tellHalted(outcome.reason());
     }
     applier.abandon(); // Values that are not in memory may never become readable in the log.

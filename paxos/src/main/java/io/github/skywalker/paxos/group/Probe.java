@@ -36,6 +36,9 @@ public interface Probe {
   /** Called when the user's machines have loaded a checkpoint. */
   default void restored(int group, long instance) {}
 
+  /** Called when the machines of a replica begin again, before the first instance. */
+  default void rebuilt(int group) {}
+
   /** Called when the log of a group was durably cleaned up to an instance. */
   default void cleaned(int group, long upTo) {}
 }

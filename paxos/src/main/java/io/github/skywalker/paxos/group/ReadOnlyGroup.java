@@ -6,6 +6,8 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Lease;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
@@ -47,15 +49,23 @@ public final class ReadOnlyGroup implements GroupMembers {
     return options.id();
   }
 
-  /**
-   * The state of the replica after its last step. It counts as halted if its machines have stopped.
-   */
+  /** The state of the core after its last step, with the released phase of {@link #life}. */
   public GroupView view() {
     GroupView view = group.view();
-    String stopped = group.machineStop().reason();
-    return stopped == null || view.phase() == GroupReport.Phase.HALTED
+    LifeView life = life();
+    return !life.isStopped() || view.phase() == GroupReport.Phase.HALTED
         ? view
-        : view.halted(stopped);
+        : view.halted(String.valueOf(life.reason()));
+  }
+
+  /** The state of the replica as a whole. */
+  public LifeView life() {
+    return group.life().view();
+  }
+
+  /** The members, by their roles. */
+  public MemberRoles roles() {
+    return group.roles();
   }
 
   /** See {@link Group#isWitness}. */
@@ -63,24 +73,9 @@ public final class ReadOnlyGroup implements GroupMembers {
     return group.isWitness();
   }
 
-  /** Whether the replica has halted for good. One whose machines have only stopped still votes. */
-  public boolean hasEnded() {
-    return group.view().phase() == GroupReport.Phase.HALTED;
-  }
-
   /** Whether a call of a machine has not returned for seconds. */
   public boolean hangs() {
     return group.applicationWatch().hangs();
-  }
-
-  /** See {@link MachineStop#hasFailedAfter}. */
-  public boolean hasFailedAfter(long nanos) {
-    return group.machineStop().hasFailedAfter(nanos);
-  }
-
-  /** See {@link MachineStop#waitsAtCommand}. */
-  public boolean waitsAtCommand() {
-    return group.machineStop().waitsAtCommand();
   }
 
   @Override
@@ -105,7 +100,7 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** Whether the group was started on this node. */
   public boolean takesPart() {
-    return group.groupLoop().takesPart();
+    return life().hasStarted();
   }
 
   /** Whether a machine needs the time of the group, which has none yet. */
@@ -121,11 +116,6 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** See {@link GroupVersions#warning}. */
   public @Nullable String versionWarning() {
     return group.versions().warning();
-  }
-
-  /** See {@link DamageRepair#warning}. */
-  public @Nullable String damageWarning() {
-    return group.repair().warning();
   }
 
   /** See {@link HeartbeatState#isStranger}. */
@@ -212,6 +202,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   }
 
   public GroupReport report() {
+    LifeView life = life();
     GroupView now = view();
     GroupCheckpointing checkpointing = group.checkpointing();
     return new GroupReport(
@@ -233,6 +224,8 @@ public final class ReadOnlyGroup implements GroupMembers {
         Optional.ofNullable(checkpointing == null ? null : checkpointing.fetching().progress()),
         Optional.ofNullable(now.haltReason()),
         group.applicationWatch().blocked(),
-        Version.CURRENT);
+        Version.CURRENT,
+        life.state(),
+        life.needsRestart());
   }
 }

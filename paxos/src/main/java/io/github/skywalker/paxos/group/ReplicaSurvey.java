@@ -1,43 +1,67 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.protobuf.ByteString;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.life.Survey;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Inquiries;
+import io.github.skywalker.proto.CheckpointWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other replicas of a group how far their machines have come. Rule K2.
+ * Asks the other replicas of a group how far their machines have come, and answers their questions.
+ * The answers also carry the skipped commands. Rules K2, K4.
  *
- * <p>Thread: group loop.
+ * <p>Thread: group loop, unless a method says otherwise.
  */
-final class ReplicaSurvey {
+public final class ReplicaSurvey {
+
   /** The longest wait for a node that sends heartbeats. */
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private final GroupContext context;
   private final NodeServices.Peers peers;
   private final Supplier<GroupView> group;
+  private final LifeLoop life;
+  private final Applier applier;
   private final Inquiries<MachinesTold> inquiries;
 
-  /**
-   * Creates the survey of one group.
-   *
-   * @param boot the boot count of this node; late answers to an earlier process do not count
-   */
   ReplicaSurvey(
-      GroupContext context, NodeServices.Peers peers, Supplier<GroupView> group, int boot) {
+      GroupContext context,
+      NodeServices services,
+      Supplier<GroupView> group,
+      LifeLoop life,
+      Applier applier) {
     this.context = context;
-    this.peers = peers;
+    this.peers = services.peers();
     this.group = group;
-    this.inquiries = new Inquiries<>(context.loop(), context.clock(), boot);
+    this.life = life;
+    this.applier = applier;
+    this.inquiries =
+        new Inquiries<>(context.loop(), context.clock(), services.resources().storage().boot());
   }
+
+  /* Questions. */
 
   /** Asks the members and followers, and passes on their answers by node id. */
   void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
@@ -51,11 +75,6 @@ final class ReplicaSurvey {
         result -> then.accept(result.answers()));
   }
 
-  /** Takes the answer of a node. */
-  void received(int node, MachinesTold answer) {
-    inquiries.received(node, answer.getId(), answer);
-  }
-
   /** Returns the other running nodes with a replica that executes commands. */
   private Set<Integer> runningReplicas() {
     GroupView view = group.get();
@@ -63,13 +82,65 @@ final class ReplicaSurvey {
     Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
     view.membership().members().forEach(member -> nodes.add(member.nodeId()));
     nodes.removeIf(
-        node -> node == context.node() || isWitness(node) || !peers.grants().hears(node, now));
+        node ->
+            node == context.node()
+                || peers.grants().isWitness(node)
+                || !peers.grants().hears(node, now));
     return nodes;
   }
 
-  /** Whether a node is not asked, because it executes no commands. Thread: any. */
-  boolean isWitness(int node) {
-    return peers.grants().isWitness(node);
+  /** Converts answers for the life of the replica. Thread: any. */
+  static Survey read(Map<Integer, MachinesTold> answers) {
+    SortedMap<Integer, Survey.Answer> read = new TreeMap<>();
+    answers.forEach((node, answer) -> read.put(node, read(answer)));
+    return new Survey(read);
+  }
+
+  static Survey.Answer read(MachinesTold answer) {
+    Survey.Machines machines =
+        switch (answer.getState()) {
+          case RUNNING -> Survey.Machines.RUNNING;
+          case FAILED -> Survey.Machines.FAILED;
+          case HALTED -> Survey.Machines.ENDED;
+          case OUTDATED, UNRECOGNIZED -> Survey.Machines.OUTDATED;
+        };
+    return new Survey.Answer(
+        machines,
+        answer.getAppliedUpTo(),
+        answer.getChosenUpTo(),
+        answer.getFailedAt(),
+        answer.getMayDelete());
+  }
+
+  /**
+   * Asks whether the machines of a full replica have executed an instance, and have failed nowhere
+   * unless this replica has too. Thread: any.
+   */
+  public CompletableFuture<Boolean> keepsUp(int node, long instance) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    context
+        .loop()
+        .execute(() -> ask(answers -> result.complete(keepsUp(answers.get(node), instance))));
+    return result;
+  }
+
+  private boolean keepsUp(@Nullable MachinesTold answer, long instance) {
+    if (answer == null || answer.getAppliedUpTo() < instance) {
+      return false;
+    }
+    MachineFailure own = life.view().failure();
+    return answer.getState() == MachinesTold.State.RUNNING
+        || (answer.getState() == MachinesTold.State.FAILED
+            && own != null
+            && own.instance() == answer.getFailedAt());
+  }
+
+  /** Asks a node to offer a checkpoint of an instance, or of a later one. */
+  void askForCheckpoint(int node, long instance) {
+    send(
+        node,
+        Envelope.newBuilder()
+            .setCheckpointWanted(CheckpointWanted.newBuilder().setInstance(instance)));
   }
 
   /** Ends all rounds with the answers so far, because the group ends. */
@@ -77,8 +148,83 @@ final class ReplicaSurvey {
     inquiries.stopAll();
   }
 
-  /** Sends a message of this group. Thread: any. */
-  void send(int node, Envelope.Builder message) {
+  /* Messages. */
+
+  /**
+   * Takes a question or an answer. Thread: any.
+   *
+   * @param mailbox runs a task on the group loop, or drops it; the survey then asks again
+   */
+  public void received(int node, Envelope message, Executor mailbox)
+      throws MalformedMessageException {
+    if (message.hasMachinesAsked()) {
+      long id = message.getMachinesAsked().getId();
+      send(node, Envelope.newBuilder().setMachinesTold(describe().setId(id)));
+      return;
+    }
+    MachinesTold answer = message.getMachinesTold();
+    Runnable learning = learning(answer.getSkips());
+    mailbox.execute(
+        () -> {
+          learning.run();
+          inquiries.received(node, answer.getId(), answer);
+        });
+  }
+
+  /**
+   * Reads the skips that another node has sent. Rule K4. Thread: any.
+   *
+   * @return a task for the group loop, which adds those that this replica has not reached
+   */
+  public Runnable learning(ByteString encoded) throws MalformedMessageException {
+    Skips skips;
+    try {
+      skips = Skips.decode(encoded.toByteArray());
+    } catch (MalformedValueException malformed) {
+      throw new MalformedMessageException(String.valueOf(malformed.getMessage()), malformed);
+    }
+    return () -> {
+      long chosenUpTo = group.get().chosenUpTo();
+      for (Skip skip : skips.all()) {
+        if (!context.isWitness() && skip.decidedAt() > chosenUpTo) {
+          life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo()));
+        }
+      }
+    };
+  }
+
+  /** Describes this replica. Thread: any. */
+  private MachinesTold.Builder describe() {
+    // In this order, the applied instance counts only with the skips and the state it belongs to.
+    LifeView before = life.view();
+    MachinesTold.Builder state = MachinesTold.newBuilder().setAppliedUpTo(applier.appliedUpTo());
+    long chosenUpTo = group.get().chosenUpTo();
+    LifeView present = before.isStopped() ? before : life.view();
+    state
+        .setChosenUpTo(chosenUpTo)
+        .setSkips(ByteString.copyFrom(applier.skips().encode()))
+        .setMayDelete(present.mayDelete());
+
+    MachineFailure failure = present.failure();
+    if (failure != null) {
+      return state
+          .setState(MachinesTold.State.FAILED)
+          .setFailedAt(failure.instance())
+          .addAllCommands(failure.numbers())
+          .setDetail(failure.problem());
+    }
+    return present.isStopped()
+        ? state
+            .setState(
+                present.stopReason() != null
+                    ? MachinesTold.State.OUTDATED
+                    : MachinesTold.State.HALTED)
+            .setDetail(String.valueOf(present.reason()))
+        : state;
+  }
+
+  /** Thread: any. */
+  private void send(int node, Envelope.Builder message) {
     peers
         .network()
         .send(node, Network.Lane.PROMPT, message.setGroup(context.options().id()).build());

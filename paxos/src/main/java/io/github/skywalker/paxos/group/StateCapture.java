@@ -5,6 +5,8 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ final class StateCapture {
   private final GroupOptions options;
   private final StateComparison comparison;
   private final Supplier<GroupView> group;
+  private final LifeLoop life;
 
   /** Whether the machines have loaded a checkpoint. */
   private boolean hasLoaded;
@@ -36,10 +39,12 @@ final class StateCapture {
    *
    * @param group returns the present state of the group
    */
-  StateCapture(GroupOptions options, StateComparison comparison, Supplier<GroupView> group) {
+  StateCapture(
+      GroupOptions options, StateComparison comparison, Supplier<GroupView> group, LifeLoop life) {
     this.options = options;
     this.comparison = comparison;
     this.group = group;
+    this.life = life;
   }
 
   /** Called when the machines have loaded a checkpoint. */
@@ -74,6 +79,12 @@ final class StateCapture {
     for (StateMachine machine : applier.machines()) {
       code.add(machine.getClass());
     }
-    return new StateComparison.Source(code, hasLoaded, now.membership().members(), hosts);
+    return new StateComparison.Source(
+        code, hasLoaded, now.membership().members(), hosts, this::outvoted);
+  }
+
+  /** Thread: any. */
+  private void outvoted(long instance, List<Integer> majority) {
+    life.post(new LifeEvent.FaultFound(Fault.ofDigest(instance, majority), instance));
   }
 }

@@ -36,6 +36,7 @@ import io.github.skywalker.paxos.managed.catalog.SizeReports;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.Couriers;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
+import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.moves.FailedReplicas;
 import io.github.skywalker.paxos.managed.moves.Outages;
@@ -196,7 +197,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.feeds = createFeeds(resources);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.holds = new MessageHolds(view, tasks, access);
-    FeedCalls betweenGroups = routers.messageCalls(DEFAULT_TIMEOUT);
+    MessageCalls betweenGroups = routers.messageCalls(DEFAULT_TIMEOUT);
     this.couriers = new Couriers(resources, view, access, holds, betweenGroups);
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);

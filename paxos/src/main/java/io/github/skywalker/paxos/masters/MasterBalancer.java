@@ -83,7 +83,7 @@ public final class MasterBalancer {
   private final Collection<ReadOnlyGroup> groups;
   private final LinkWatch linkWatch;
   private final HandOvers handOvers;
-  private final BiPredicate<Integer, Integer> lacks;
+  private final BiPredicate<Integer, Integer> cannotExecute;
 
   /** The number of changes of masters and memberships since the last heartbeat. */
   private final AtomicInteger changes = new AtomicInteger();
@@ -138,14 +138,15 @@ public final class MasterBalancer {
    * Creates the balancer of a node.
    *
    * @param heartbeats knows the other nodes and their priorities
-   * @param lacks whether a peer has reported that a group is not open on it
+   * @param cannotExecute whether a peer has reported that it lacks a group, or that its machines
+   *     have stopped
    * @param groups a view of the groups that are open on the node
    */
   public MasterBalancer(
       NodeResources resources,
       Heartbeats heartbeats,
       LinkWatch linkWatch,
-      BiPredicate<Integer, Integer> lacks,
+      BiPredicate<Integer, Integer> cannotExecute,
       Collection<ReadOnlyGroup> groups,
       HandOvers handOvers) {
     long leaseNanos = heartbeats.leaseNanos();
@@ -155,7 +156,7 @@ public final class MasterBalancer {
     this.handOvers = handOvers;
     this.heartbeats = heartbeats;
     this.linkWatch = linkWatch;
-    this.lacks = lacks;
+    this.cannotExecute = cannotExecute;
     this.steadyNanos = STEADY_LEASES * leaseNanos;
     this.quietNanos = leaseNanos / 2;
     this.groups = groups;
@@ -324,7 +325,7 @@ public final class MasterBalancer {
         && view.chosenUpTo() - knows <= Replica.NEAR_INSTANCES
         && !view.notVoting().contains(node)
         && !links.catchingUp().contains(node)
-        && !lacks.test(node, group.id());
+        && !cannotExecute.test(node, group.id());
   }
 
   /** Returns the function that finds the candidates of a group among some nodes. */

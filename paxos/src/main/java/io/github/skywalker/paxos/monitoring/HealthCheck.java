@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
@@ -40,8 +41,11 @@ public final class HealthCheck {
 
   /** The kinds of problems. */
   public enum Kind {
-    /** The group has halted on this node. Only a restart can change that. */
+    /** The replica waits at a command, or needs a restart of the node. */
     HALTED,
+
+    /** The replica replaces its state, and needs no operator. */
+    REBUILDS,
     /** The group has no master, or this node is not connected to it. */
     NO_MASTER,
     /** The group has a master, but this node refuses proposals, for example on a full disk. */
@@ -146,7 +150,7 @@ public final class HealthCheck {
     boolean isFit = collect(found);
     found.forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
     SortedSet<Integer> waiting = new TreeSet<>();
-    groups.stream().filter(ReadOnlyGroup::waitsAtCommand).forEach(each -> waiting.add(each.id()));
+    groups.stream().filter(each -> each.life().isWaiting()).forEach(each -> waiting.add(each.id()));
     SortedSet<Integer> broken = brokenGroups();
     boolean isReady = managed == null ? problems.isEmpty() : isFit;
     return new Health(problems, warnings(broken), broken, waiting, isFit, isReady);
@@ -156,7 +160,7 @@ public final class HealthCheck {
   SortedSet<Integer> brokenGroups() {
     SortedSet<Integer> broken = new TreeSet<>();
     for (ReadOnlyGroup group : groups) {
-      if ((group.view().phase() == Phase.HALTED || group.hangs()) && isBroken(group)) {
+      if ((group.life().isStopped() || group.hangs()) && isBroken(group)) {
         broken.add(group.id());
       }
     }
@@ -178,8 +182,9 @@ public final class HealthCheck {
   /** Whether a group that has halted or hangs on this node is broken everywhere. */
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
-    boolean isFullMember = group.membership().contains(self) && !group.isWitness();
-    return isFullMember ? others.shareFault() : (others.working() == 0 && others.blockGroup());
+    return group.roles().isFull(self)
+        ? others.shareFault()
+        : (others.working() == 0 && others.blockGroup());
   }
 
   private PeerReplicas.Count others(ReadOnlyGroup group) {
@@ -191,6 +196,7 @@ public final class HealthCheck {
   private boolean isExcused(ReadOnlyGroup group, Finding finding) {
     return switch (finding.kind()) {
       case HALTED -> isBroken(group) || awaitsPeers(group);
+      case REBUILDS -> isBroken(group);
       case NO_MASTER -> others(group).blockGroup();
       case LAGS -> group.hangs() && isBroken(group);
       case REFUSES, DISPUTED -> false;
@@ -203,7 +209,8 @@ public final class HealthCheck {
    * delay, because its release may be the cause.
    */
   private boolean awaitsPeers(ReadOnlyGroup group) {
-    return hasBeenFit && group.hasFailedAfter(clock.nanos() - REPORT_NANOS);
+    LifeView life = group.life();
+    return hasBeenFit && life.isWaiting() && clock.nanos() - life.failedAt() < REPORT_NANOS;
   }
 
   /**
@@ -213,13 +220,14 @@ public final class HealthCheck {
   private boolean isStarting(ReadOnlyGroup group, Finding finding) {
     return hasBeenFit
         && finding.kind() != Kind.HALTED
+        && finding.kind() != Kind.REBUILDS
         && finding.kind() != Kind.DISPUTED
         && group.isNew();
   }
 
   /** Whether all groups have halted for good, as after a failure of the log. */
   private boolean hasNodeHalted() {
-    return !groups.isEmpty() && groups.stream().allMatch(ReadOnlyGroup::hasEnded);
+    return !groups.isEmpty() && groups.stream().allMatch(group -> group.life().hasEnded());
   }
 
   /** See {@link Health#warnings}. */
@@ -267,7 +275,7 @@ public final class HealthCheck {
       return groups.stream()
           .filter(group -> group.id() == Catalog.GROUP)
           .findAny()
-          .map(catalog -> halted(catalog.view()))
+          .map(catalog -> stopped(catalog.life()))
           .orElse(null);
     }
     String obstacle = layer.obstacle();
@@ -325,7 +333,7 @@ public final class HealthCheck {
       boolean mayBeBroken =
           !isStrict
               && finding.kind() == Kind.HALTED
-              && (!group.hasEnded() || others(group).working() == 0);
+              && (!group.life().hasEnded() || others(group).working() == 0);
       return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
     }
     if (unopened.isEmpty() && ofNode == null) {
@@ -339,14 +347,17 @@ public final class HealthCheck {
     return layer != null && layer.isOptional(group) ? null : examine(group, now);
   }
 
-  private static Finding halted(GroupView view) {
-    return new Finding(Kind.HALTED, "halted on this node: " + view.haltReason());
+  private static Finding stopped(LifeView life) {
+    return life.isRebuilding() && !life.needsRestart()
+        ? new Finding(Kind.REBUILDS, "rebuilding on this node: " + life.reason())
+        : new Finding(Kind.HALTED, "halted on this node: " + life.reason());
   }
 
   private @Nullable Finding examine(ReadOnlyGroup group, long now) {
     GroupView view = group.view();
-    if (view.phase() == Phase.HALTED) {
-      return halted(view);
+    LifeView life = group.life();
+    if (life.isStopped()) {
+      return stopped(life);
     }
     if (view.dispute() != null) {
       List<String> missing = missing(group, view, now, true);

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
-import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
@@ -90,7 +89,7 @@ public final class NodeReporter {
             new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
       }
     }
-    long halted = groups.stream().filter(group -> group.view().phase() == Phase.HALTED).count();
+    long halted = groups.stream().filter(group -> group.life().isStopped()).count();
     DiskSpace disk = diskSpace();
     List<ReadOnlyGroup> found = find(selection.search(), reasons);
     return new NodeReport(
@@ -137,7 +136,7 @@ public final class NodeReporter {
 
   private static ProblemKind kind(HealthCheck.Kind kind) {
     return switch (kind) {
-      case HALTED -> ProblemKind.HALTED;
+      case HALTED, REBUILDS -> ProblemKind.HALTED;
       case NO_MASTER -> ProblemKind.NO_MASTER;
       case REFUSES -> ProblemKind.REFUSES;
       case LAGS -> ProblemKind.LAGS;

@@ -223,6 +223,12 @@ public final class PeerGroups {
     return peer != null && peer.isComplete && peer.isCurrent && !peer.groups.containsKey(group);
   }
 
+  /** Returns whether a peer lacks a group, or has reported that its machines have stopped. */
+  public boolean cannotExecute(int node, int group) {
+    Hosted hosted = find(node, group);
+    return hosted == null ? lacks(node, group) : hosted.machinesStopped();
+  }
+
   /** Returns the connected peers that have sent a heartbeat, in order. */
   public List<Integer> nodes() {
     return peers.keySet().stream().filter(connected::contains).toList();

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -136,7 +135,7 @@ public final class ReplicaCheck {
 
   private boolean works(ReadOnlyGroup group, int node, long now) {
     if (node == self) {
-      return group.view().participation() == Participation.VOTES && hasRunningMachines(group);
+      return group.life().isActive() && !group.hangs();
     }
     PeerGroups.Hosted hosted = peers.find(node, group.id());
     return peers.isConnected(node)
@@ -151,7 +150,7 @@ public final class ReplicaCheck {
   }
 
   private static boolean hasRunningMachines(ReadOnlyGroup group) {
-    return group.view().phase() != Phase.HALTED && !group.hangs();
+    return !group.life().isStopped() && !group.hangs();
   }
 
   /** Whether one node is a member of a group, and the other one a member or a follower. */

@@ -12,6 +12,8 @@ import io.github.skywalker.api.NodeStatistics.Groups;
 import io.github.skywalker.api.NodeStatistics.Log;
 import io.github.skywalker.api.NodeStatistics.Proposals;
 import io.github.skywalker.api.NodeStatistics.Queue;
+import io.github.skywalker.api.NodeStatistics.Repairs;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.DurationTotals;
 import io.github.skywalker.proto.FeedTotals;
@@ -59,7 +61,9 @@ public final class StatisticsCodec {
             .setMaxIncomingConnections(connections.maxIncoming())
             .setDroppedMessages(connections.droppedMessages())
             .setRefused(connections.refused())
-            .setFeeds(write(statistics.feeds()));
+            .setFeeds(write(statistics.feeds()))
+            .setRebuilding(statistics.repairs().rebuilding());
+    statistics.repairs().begun().forEach((cause, count) -> out.putRepairs(cause.name(), count));
     statistics
         .proposals()
         .results()
@@ -113,6 +117,10 @@ public final class StatisticsCodec {
     for (Status status : Status.values()) {
       results.put(status, in.getResultsOrDefault(status.name(), 0));
     }
+    Map<RepairCause, Long> repairs = new EnumMap<>(RepairCause.class);
+    for (RepairCause cause : RepairCause.values()) {
+      repairs.put(cause, in.getRepairsOrDefault(cause.name(), 0));
+    }
     return new NodeStatistics(
         new Proposals(results, read(in.getLatency())),
         new Log(
@@ -137,7 +145,8 @@ public final class StatisticsCodec {
             in.getDroppedMessages(),
             in.getRefused()),
         Optional.empty(),
-        read(in.getFeeds()));
+        read(in.getFeeds()),
+        new Repairs(repairs, in.getRebuilding()));
   }
 
   private static FeedStatistics read(FeedTotals in) {

@@ -11,6 +11,7 @@ import io.github.skywalker.api.NodeStatistics.Connections;
 import io.github.skywalker.api.NodeStatistics.Groups;
 import io.github.skywalker.api.NodeStatistics.Log;
 import io.github.skywalker.api.NodeStatistics.Queue;
+import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.NodeServices;
@@ -83,7 +84,10 @@ public final class StatisticsReader {
                 + events.refusals.sum()
                 + services.resources().loops().droppedMessages()),
         certificate.expiry(),
-        feeds());
+        feeds(),
+        new Repairs(
+            events.repairs,
+            (int) groups.stream().filter(group -> group.life().isRebuilding()).count()));
   }
 
   private FeedStatistics feeds() {

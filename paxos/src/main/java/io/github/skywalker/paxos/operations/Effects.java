@@ -113,6 +113,7 @@ final class Effects {
         new Row()
             .with("group", group)
             .with("node", report.nodeId())
+            .with("state", report.state())
             .with("phase", report.phase())
             .with("isMember", report.membership().contains(report.nodeId()))
             .with("isMaster", report.isMaster())

@@ -42,7 +42,17 @@ final class FeedOperations {
             .warns(
                 "Group {group} will forget the position of consumer \"{consumer}\", and may delete"
                     + " the events that it has not read.")
-            .says("Consumer \"{consumer}\" is removed. Its position was {position}."));
+            .says("Consumer \"{consumer}\" is removed. Its position was {position}."),
+        new Operation(
+                "trim-feed",
+                false,
+                "Deletes the events of a group that no named consumer needs.",
+                FeedOperations::trim)
+            .takes(NAMED_GROUP)
+            .warns(
+                "Group {group} will delete all events that no named consumer needs. Subscribers"
+                    + " without a name that have not read them will fall behind.")
+            .says("Deleted {deleted} events. The feed keeps {events} events, {bytes} bytes."));
   }
 
   /** Returns a row for the events, one for each consumer, and one for each target. */
@@ -89,6 +99,22 @@ final class FeedOperations {
         + (targets.isEmpty()
             ? "No message waits for a reply.\n"
             : Views.table(targets, "target", "unanswered"));
+  }
+
+  private static CompletableFuture<List<Row>> trim(Node node, Request request) {
+    GroupFeed feed = Operations.feedOf(node, request.text(NAMED_GROUP));
+    return feed.status()
+        .thenCompose(
+            before ->
+                feed.trim(before.newest())
+                    .thenCompose(done -> feed.status())
+                    .thenApply(after -> List.of(trimmed(before, after))));
+  }
+
+  private static Row trimmed(FeedStatus before, FeedStatus after) {
+    return rows(after)
+        .get(0)
+        .with("deleted", Math.max(0, after.oldest().number() - before.oldest().number()));
   }
 
   /**

@@ -192,7 +192,8 @@ final class Views {
     if (row.is("isMember", false)) {
       return isWitness(row) ? "witness, follower" : "follower";
     }
-    String phase = row.text("phase").toLowerCase(Locale.ROOT);
+    boolean isStopped = row.text("phase").equals("HALTED") && row.has("state");
+    String phase = row.text(isStopped ? "state" : "phase").toLowerCase(Locale.ROOT);
     if (isWitness(row)) {
       return phase.equals("idle") ? "witness" : "witness, " + phase;
     }

@@ -1,8 +1,9 @@
 package io.github.skywalker.paxos.peers;
 
-import java.util.Collections;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import java.util.Map;
-import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -17,7 +18,7 @@ public final class FullDisks {
   /** The space that a node has for a larger state. */
   public enum Space {
     AMPLE,
-    /** The files of its machines can grow, but not by a half. */
+    /** The files of its machines cannot grow by a half, or it has fallen behind on a full disk. */
     TIGHT,
     FULL
   }
@@ -25,9 +26,11 @@ public final class FullDisks {
   /** Has no node with ample space. */
   private final Map<Integer, Space> nodes = new ConcurrentHashMap<>();
 
+  /** The contents of each full disk, as text; empty if the node has not named them. */
+  private final Map<Integer, String> contents = new ConcurrentHashMap<>();
+
   private final IntPredicate isUp;
   private final BooleanSupplier isUsed;
-  private volatile Set<Integer> leftBehind = Collections.emptySet();
 
   /**
    * Creates an empty set.
@@ -41,51 +44,57 @@ public final class FullDisks {
   }
 
   /** Notes the present state of the disk of a node. */
-  public void set(int node, Space space) {
+  public void set(int node, Space space, String itsContents) {
+    var unusedText = space == Space.FULL ? contents.put(node, itsContents) : contents.remove(node);
     var unused = space == Space.AMPLE ? nodes.remove(node) : nodes.put(node, space);
-  }
-
-  /** Sets the nodes that have stopped following their groups. A refusal would not help them. */
-  public void setLeftBehind(Set<Integer> stopped) {
-    leftBehind = stopped;
   }
 
   public Space spaceOf(int node) {
     return nodes.getOrDefault(node, Space.AMPLE);
   }
 
-  /** Returns whether the disk of a node is full. */
-  public boolean contains(int node) {
-    return spaceOf(node) == Space.FULL;
+  /** Returns the contents of a full disk; empty for any other disk. */
+  public String contentsOf(int node) {
+    return contents.getOrDefault(node, "");
   }
 
-  /** Returns whether no disk is full. */
-  public boolean isEmpty() {
-    return !nodes.containsValue(Space.FULL);
+  /** Names the full disks of some members, and their contents; empty if there are none. */
+  public String describe(Membership members) {
+    if (contents.isEmpty()) {
+      return "";
+    }
+    StringJoiner text = new StringJoiner("; ");
+    for (Member member : members.members()) {
+      String its = contents.get(member.nodeId());
+      if (its != null && isUp.test(member.nodeId())) {
+        text.add(
+            "the disk of node "
+                + member.nodeId()
+                + " is full"
+                + (its.isEmpty() ? "" : " (" + its + ")"));
+      }
+    }
+    return text.toString();
   }
 
   /**
    * Returns whether the state of a group with these members must not grow. A full member stops the
-   * growth, unless a majority has ample space, or has any space and has left that member behind.
+   * growth, unless a majority has ample space.
    */
   public boolean stopGrowthOf(int[] members) {
     if (nodes.isEmpty() || !isUsed.getAsBoolean()) {
       return false;
     }
     int ample = 0;
-    int tight = 0;
     boolean hasFull = false;
-    boolean hasFullFollowing = false;
     for (int member : members) {
       if (isUp.test(member)) {
         Space space = spaceOf(member);
         ample += space == Space.AMPLE ? 1 : 0;
-        tight += space == Space.TIGHT ? 1 : 0;
         hasFull |= space == Space.FULL;
-        hasFullFollowing |= space == Space.FULL && !leftBehind.contains(member);
       }
     }
-    return hasFull && (hasFullFollowing ? ample : ample + tight) <= members.length / 2;
+    return hasFull && ample <= members.length / 2;
   }
 
   /** Returns whether all nodes know the marks, and the requests for checkpoints. */

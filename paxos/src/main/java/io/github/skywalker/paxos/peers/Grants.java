@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.peers;
 
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -330,6 +331,11 @@ public final class Grants {
   /** Whether a node is a witness. False for a peer that was not connected since this start. */
   public synchronized boolean isWitness(int node) {
     return witnesses.contains(node);
+  }
+
+  /** Divides a membership by the roles that the nodes have reported. */
+  public MemberRoles rolesOf(Membership membership) {
+    return MemberRoles.of(membership, this::isWitness);
   }
 
   /** Whether the connection to a peer has ended and no new one was made. */

@@ -1,9 +1,12 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -17,6 +20,7 @@ public final class CountingObserver implements NodeObserver {
   public final LongAdder refusals = new LongAdder();
   public final LongAdder checkpoints = new LongAdder();
   public final LongAdder failedCheckpoints = new LongAdder();
+  public final Map<RepairCause, Long> repairs = new ConcurrentHashMap<>();
 
   private final NodeObserver users;
 
@@ -56,6 +60,12 @@ public final class CountingObserver implements NodeObserver {
   public void checkpointFailed(int group, String reason) {
     failedCheckpoints.increment();
     users.checkpointFailed(group, reason);
+  }
+
+  @Override
+  public void repairing(int group, RepairCause cause, String detail) {
+    repairs.merge(cause, 1L, Long::sum);
+    users.repairing(group, cause, detail);
   }
 
   /* Other events. */

@@ -5,6 +5,7 @@ import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.NettyAddress;
 import io.github.skywalker.network.SocketLoop;
+import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.index.LevelDbIndex;
@@ -73,6 +74,11 @@ public final class SystemWorld implements World {
   @Override
   public Disk disk() {
     return disk;
+  }
+
+  @Override
+  public MachineShare machineShare(Path directory) throws IOException {
+    return MachineShare.of(directory);
   }
 
   @Override

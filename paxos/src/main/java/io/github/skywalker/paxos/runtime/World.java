@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.runtime;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.feed.SubscriberThreads;
+import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
@@ -91,6 +92,13 @@ public interface World {
 
   /** Returns the file system of the data directory. */
   Disk disk();
+
+  /**
+   * Returns the space for the machines on the volume of a directory. By default, nobody reads it.
+   */
+  default MachineShare machineShare(Path directory) throws IOException {
+    return new MachineShare();
+  }
 
   /** Returns the size of a log segment in bytes. */
   default int segmentBytes(NodeOptions options) {

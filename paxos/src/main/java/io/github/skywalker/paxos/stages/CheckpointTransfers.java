@@ -109,7 +109,7 @@ final class CheckpointTransfers {
     } else if (message.hasCheckpointGone()) {
       fetching.gone(from, message.getCheckpointGone().getName());
     } else if (message.hasCheckpointWanted()) {
-      group.repair().serve(from, message.getCheckpointWanted().getInstance());
+      group.offerCheckpoint(from, message.getCheckpointWanted().getInstance());
     } else if (wasActive || hasRoom()) {
       postponed.remove(group);
       fetching.offered(from, message.getCheckpointOffer());

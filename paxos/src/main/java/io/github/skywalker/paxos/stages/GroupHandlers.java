@@ -66,7 +66,7 @@ final class GroupHandlers {
         MessageCase.CHECKPOINT_WANTED);
     handle(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
     handle(this::toComparison, MessageCase.STATE_DIGESTS);
-    handle(this::toMachineStop, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
+    handle(this::toSurvey, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
   }
 
   private static MessageCase[] ofReplicas() {
@@ -127,21 +127,16 @@ final class GroupHandlers {
     Runnable learning =
         message.getLearned().getSkips().isEmpty()
             ? Runnables.doNothing()
-            : group.machineStop().learning(message.getLearned().getSkips());
+            : group.survey().learning(message.getLearned().getSkips());
     if (read != null) {
       step(group, node, read, Mailbox.cost(message), learning);
     }
   }
 
-  private void toMachineStop(Group group, int node, Envelope message)
-      throws MalformedMessageException {
-    // An answer may cause a write: it can contain skips, or lead to a proposal.
-    if (message.hasMachinesTold() && dropsForLog(node)) {
-      return;
-    }
+  private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
     Mailbox mailbox = resources.loops().mailboxOf(group.id());
     group
-        .machineStop()
+        .survey()
         .received(node, message, task -> mailbox.offer(node, Mailbox.cost(message), task));
   }
 

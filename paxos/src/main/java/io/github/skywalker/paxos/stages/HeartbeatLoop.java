@@ -182,7 +182,9 @@ final class HeartbeatLoop {
     if (grants.isWitness(node)) {
       encoded = HeartbeatCodec.withStored(encoded, beat);
     }
-    encoded = HeartbeatCodec.withSpace(encoded, peers.fullDisks.spaceOf(self));
+    encoded =
+        HeartbeatCodec.withSpace(
+            encoded, peers.fullDisks.spaceOf(self), peers.fullDisks.contentsOf(self));
     FullTargets full = peers.shortages.fullTargets(self);
     if (!full.isEmpty()) {
       encoded = HeartbeatCodec.withFullTargets(encoded, full);
@@ -210,7 +212,7 @@ final class HeartbeatLoop {
               hosting(group, view),
               group.readOnly().hasFastFailover(),
               group.versions().report(),
-              group.machineStop().reason() != null || group.readOnly().hangs(),
+              group.life().view().stopReason() != null || group.readOnly().hangs(),
               group.storedUpTo()));
       busy.add(group);
       raiser.changed(group);

@@ -64,7 +64,7 @@ final class ImmutableFileCheck {
     if (left.isEmpty() && clock.nanos() - nextRoundAt >= 0) {
       nextRoundAt = clock.nanos() + pauseNanos;
       for (Group group : groups) {
-        group.repair().scan().ifPresent(scan -> left.add(new GroupScan(group, scan)));
+        group.scan().ifPresent(scan -> left.add(new GroupScan(group, scan)));
       }
     }
     if (!left.isEmpty()) {
@@ -89,7 +89,7 @@ final class ImmutableFileCheck {
 
   /** Makes one step, and returns whether the scan has further ones. */
   private static boolean advance(GroupScan next, ByteBuffer buffer) {
-    if (!next.group.repair().isScanned()) {
+    if (next.group.life().view().isStopped()) {
       return false;
     }
     try {
@@ -103,7 +103,7 @@ final class ImmutableFileCheck {
     }
     ImmutableFileScan.Damage damage = next.scan.damage();
     if (damage != null) {
-      next.group.repair().found(damage);
+      next.group.damaged(damage);
     }
     return !next.scan.isComplete();
   }

@@ -45,7 +45,7 @@ public final class LogWatch {
   private final Member self;
   private final LogWriter writer;
 
-  private final SpaceWatch space;
+  private final VolumeKeeper space;
   private final WitnessLog witnessLog;
   private final Collection<Group> groups;
   private final Loops loops;
@@ -75,7 +75,10 @@ public final class LogWatch {
 
   /** Creates the watch of a node, with a view of its open groups. */
   LogWatch(
-      NodeResources resources, Collection<Group> groups, SpaceWatch space, WitnessLog witnessLog) {
+      NodeResources resources,
+      Collection<Group> groups,
+      VolumeKeeper space,
+      WitnessLog witnessLog) {
     this.witnessLog = witnessLog;
     this.space = space;
     this.self = resources.options().self();
@@ -111,7 +114,7 @@ public final class LogWatch {
     String reason =
         blocked > MAX_WRITE_NANOS
             ? "the disk of node " + self.nodeId() + " does not answer"
-            : paused ? "the disk of node " + self.nodeId() + " is full" : null;
+            : paused ? "the disk of node " + self.nodeId() + " is full" + space.contents() : null;
     if ((reason != null) != stalled) {
       stalled = reason != null;
       tell(reason);

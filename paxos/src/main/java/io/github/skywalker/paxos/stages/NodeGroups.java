@@ -55,7 +55,7 @@ public final class NodeGroups {
   private final HeartbeatLoop heartbeatLoop;
   private final GroupHandlers handlers;
   private final ImmutableFileCheck fileCheck;
-  private final SpaceWatch space;
+  private final VolumeKeeper space;
 
   /**
    * Opens the groups of the options. They take part when their members have answered.
@@ -79,7 +79,8 @@ public final class NodeGroups {
             new Changes(),
             new ResultCounter(options.observer()),
             probe);
-    this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog);
+    this.space = new VolumeKeeper(services, open);
+    this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas);
     this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
     this.balancer =
@@ -87,12 +88,11 @@ public final class NodeGroups {
             resources,
             peers.heartbeats,
             monitors.links,
-            peers.hosted::lacks,
+            peers.hosted::cannotExecute,
             readOnly.values(),
             this::handOver);
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
-    this.space = new SpaceWatch(resources, open.values(), peers);
     this.fileCheck = new ImmutableFileCheck(resources, open.values());
     Map<Integer, Long> fetched =
         options.managed().isPresent()
@@ -200,6 +200,7 @@ public final class NodeGroups {
         .thenCompose(nothing -> unlessLate(resources.loops().opened(), late)) // No group follows.
         .thenCompose(nothing -> unlessLate(balancer.close(resources.loops().ofHeartbeats()), late))
         .thenRun(heartbeatLoop::stop)
+        .thenRun(space::close)
         .thenCompose(nothing -> unlessLate(stopAll(), late))
         .thenCompose(nothing -> resources.loops().stepped()); // If stopAll() has not ended in time.
   }

@@ -23,7 +23,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class NodeMonitors {
-  static final String FULL_DISK =
-      "the disk has no space for a larger state. Its groups may refuse commands that add data, or"
-          + " continue without this node. Delete data, or enlarge the disk";
 
   private static final int NAMED_TARGETS = 5;
 
@@ -49,7 +45,7 @@ public final class NodeMonitors {
   private final TimeCheck time;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
-  private final BooleanSupplier isDiskFull;
+  private final VolumeKeeper volume;
   private final BacklogBudget backlogs;
   private final WitnessLog witnessLog;
   private final Collection<ReadOnlyGroup> groups;
@@ -58,13 +54,14 @@ public final class NodeMonitors {
       NodeServices services,
       NodePeers peers,
       Map<Integer, ReadOnlyGroup> groups,
-      WitnessLog witnessLog) {
+      WitnessLog witnessLog,
+      VolumeKeeper volume) {
+    this.volume = volume;
     this.witnessLog = witnessLog;
     NodeResources resources = services.resources();
     int self = resources.nodeId();
     Clock clock = resources.clock();
     Loops loops = resources.loops();
-    this.isDiskFull = () -> peers.fullDisks.contains(self);
     this.backlogs = services.limits().backlogs();
     this.groups = groups.values();
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
@@ -92,7 +89,7 @@ public final class NodeMonitors {
             time.warnings(),
             certificate.warnings(),
             groupWarnings(ReadOnlyGroup::versionWarning),
-            groupWarnings(ReadOnlyGroup::damageWarning),
+            groupWarnings(group -> group.life().warning()),
             groupWarnings(witnessLog::warning),
             diskWarnings(),
             backlogWarnings())
@@ -101,7 +98,8 @@ public final class NodeMonitors {
   }
 
   private List<Health.Problem> diskWarnings() {
-    return isDiskFull.getAsBoolean() ? List.of(Health.Problem.ofNode(FULL_DISK)) : List.of();
+    String warning = volume.warning();
+    return warning.isEmpty() ? List.of() : List.of(Health.Problem.ofNode(warning));
   }
 
   private List<Health.Problem> backlogWarnings() {

@@ -149,7 +149,10 @@ public final class NodePeers {
   private void receivedHeartbeat(int node, int boot, Envelope message) {
     admission.reported(node, message.getHeartbeat());
     clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
-    fullDisks.set(node, HeartbeatCodec.readSpace(message.getHeartbeat()));
+    fullDisks.set(
+        node,
+        HeartbeatCodec.readSpace(message.getHeartbeat()),
+        HeartbeatCodec.readContents(message.getHeartbeat()));
     shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(message.getHeartbeat()));
   }
 

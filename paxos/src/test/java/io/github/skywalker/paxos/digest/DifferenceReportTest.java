@@ -17,6 +17,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,7 @@ final class DifferenceReportTest {
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final StepLoop loop = new StepLoop();
   private final List<Envelope> sent = new ArrayList<>();
+  private final List<List<Integer>> outvoted = new ArrayList<>();
   private int closed;
 
   private final Network network =
@@ -91,7 +93,12 @@ final class DifferenceReportTest {
           }
         };
     StateComparison.Source source =
-        new StateComparison.Source(List.of(getClass()), false, MEMBERS, Set.of(1, 2, 3));
+        new StateComparison.Source(
+            List.of(getClass()),
+            false,
+            MEMBERS,
+            Set.of(1, 2, 3),
+            (at, majority) -> outvoted.add(majority));
     comparison.compare(group, instance, new TreeMap<>(Map.of(1001, state)), source);
     loop.runAll();
   }
@@ -127,6 +134,7 @@ final class DifferenceReportTest {
     assertTrue(line.contains("group 0 after instance 20, group 1 after instance 20"), line);
     assertTrue(line.contains("and 990 more groups"), line);
     assertTrue(line.contains("nodes [1] differ from them"), line);
+    assertEquals(Collections.nCopies(1_000, List.of(2, 3)), outvoted);
   }
 
   @Test

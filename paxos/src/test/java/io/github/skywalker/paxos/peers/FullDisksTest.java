@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.peers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.paxos.peers.FullDisks.Space;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,8 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Rule C15. */
 final class FullDisksTest {
   /**
-   * Each letter is a member: with ample space (s), tight (t), full (f), full and left behind (b),
-   * down (d), or down after it was full (x).
+   * Each letter is a member: with ample space (s), tight (t), full (f), down (d), or down after it
+   * was full (x).
    */
   @ParameterizedTest
   @CsvSource({
@@ -25,10 +24,8 @@ final class FullDisksTest {
     "ttt, 4, false",
     "stf, 4, true",
     "ttf, 4, true",
-    "ttb, 4, false",
     "ttx, 4, false",
-    "tfb, 4, true",
-    "sbd, 4, true",
+    "tff, 4, true",
     "sff, 4, true",
     "sfd, 4, true",
     "sdx, 4, false",
@@ -39,23 +36,19 @@ final class FullDisksTest {
   void aFullMemberStopsGrowthUnlessAMajorityCanContinueWithoutIt(
       String members, int format, boolean isMarked) {
     FullDisks disks =
-        new FullDisks(node -> "stfb".indexOf(members.charAt(node)) >= 0, () -> format >= 4);
+        new FullDisks(node -> "stf".indexOf(members.charAt(node)) >= 0, () -> format >= 4);
     int[] ids = IntStream.range(0, members.length()).toArray();
-    disks.set(99, Space.FULL);
+    disks.set(99, Space.FULL, "");
     for (int id : ids) {
       disks.set(
           id,
           switch (members.charAt(id)) {
-            case 'f', 'b', 'x' -> Space.FULL;
+            case 'f', 'x' -> Space.FULL;
             case 't' -> Space.TIGHT;
             default -> Space.AMPLE;
-          });
+          },
+          "");
     }
-    disks.setLeftBehind(
-        IntStream.of(ids)
-            .filter(id -> members.charAt(id) == 'b')
-            .boxed()
-            .collect(Collectors.toSet()));
 
     assertEquals(isMarked, disks.stopGrowthOf(ids));
   }

@@ -20,6 +20,7 @@ import java.util.Arrays;
  */
 public final class FeedDirectory {
   private static final String NAME = "feed";
+  private static final String EVENTS = NAME + "/events-";
   private static final int PIECE_BYTES = 128 << 10;
 
   /** The file of a checkpoint with the state of the feed. It is missing if that is empty. */
@@ -60,7 +61,12 @@ public final class FeedDirectory {
 
   /** Returns the name, in a manifest, of the file that begins with an event. */
   public static String eventsName(long first) {
-    return NAME + "/events-" + first;
+    return EVENTS + first;
+  }
+
+  /** Returns whether a file of a checkpoint contains events. */
+  static boolean hasEvents(CheckpointManifest.Item file) {
+    return file.name().startsWith(EVENTS);
   }
 
   /** Returns the file of a checkpoint that begins with an event. */

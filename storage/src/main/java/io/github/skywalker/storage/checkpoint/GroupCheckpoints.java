@@ -8,6 +8,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ public final class GroupCheckpoints {
   private static final String DISPUTED = "disputed";
   private static final String SKIPPED = "skipped";
   private static final String DAMAGED = "damaged";
+  private static final String EMPTIED = "emptied";
   private static final String MACHINE = "machine-";
 
   private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
@@ -56,6 +58,7 @@ public final class GroupCheckpoints {
   private final Disk disk;
   private final Path directory;
   private final int group;
+  private final SuspectState suspect;
   private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
 
   /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
@@ -81,12 +84,13 @@ public final class GroupCheckpoints {
   private volatile boolean isDamaged;
 
   private record CheckpointSize(
-      long instance, long bytes, long copiedBytes, boolean hasImmutableFiles) {}
+      long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
 
   private GroupCheckpoints(Disk disk, Path directory, int group) {
     this.disk = disk;
     this.directory = directory;
     this.group = group;
+    this.suspect = new SuspectState(this, disk, directory);
   }
 
   /**
@@ -115,6 +119,9 @@ public final class GroupCheckpoints {
       for (String name : disk.list(directory)) {
         found.hasSkipped |= name.equals(SKIPPED);
         found.isDamaged |= name.equals(DAMAGED);
+        if (name.equals(SuspectState.DIRECTORY)) {
+          found.suspect.setExists(true);
+        }
         long sealed = instanceOf(SEALED, name);
         if (sealed > 0) {
           found.instances.add(sealed);
@@ -180,6 +187,9 @@ public final class GroupCheckpoints {
         discard(directory.resolve(name));
       }
     }
+    if (isDamaged && isEmptied(newest())) {
+      deleteFilesOf(newest());
+    }
   }
 
   private void undoReplacement() throws IOException {
@@ -241,6 +251,12 @@ public final class GroupCheckpoints {
   public long copiedBytes() {
     CheckpointSize known = measured;
     return known == null ? 0 : known.copiedBytes();
+  }
+
+  /** Returns the part of {@link #newestBytes} that consists of events. */
+  public long eventBytes() {
+    CheckpointSize known = measured;
+    return known != null && known.instance() == newest() ? known.eventBytes() : 0;
   }
 
   /** Returns whether the newest checkpoint was read or written, and has immutable files. */
@@ -316,7 +332,11 @@ public final class GroupCheckpoints {
     }
     CheckpointSize known = measured;
     if (instance == newest() && (known == null || known.instance() != instance)) {
-      measure(read, mutableBytes(directoryOf(instance), read));
+      if (isDamaged && isEmptied(instance)) {
+        measured = new CheckpointSize(instance, 0, 0, 0, false);
+      } else {
+        measure(read, mutableBytes(directoryOf(instance), read));
+      }
     }
     return read;
   }
@@ -331,6 +351,7 @@ public final class GroupCheckpoints {
             manifest.instance(),
             manifest.totalBytes(),
             copiedBytes,
+            manifest.files().stream().filter(FeedDirectory::hasEvents).mapToLong(Item::size).sum(),
             ImmutableFiles.areIn(manifest));
   }
 
@@ -604,6 +625,39 @@ public final class GroupCheckpoints {
     DurableFiles.deleteTree(disk, going);
   }
 
+  /**
+   * Deletes all checkpoints, except for the manifest of the newest one. The replica needs its
+   * built-in state to vote. They must be {@linkplain #noteDamage marked}. Rule H5.
+   */
+  public void deleteState() throws IOException {
+    Invariant.check(isDamaged, "The files of checkpoints are deleted without a mark");
+    suspect.delete();
+    keep(1, instance -> false);
+    long newest = newest();
+    if (newest > 0) {
+      DurableFiles.write(disk, directoryOf(newest).resolve(EMPTIED), new byte[0]);
+      measured = new CheckpointSize(newest, 0, 0, 0, false);
+      deleteFilesOf(newest);
+    }
+  }
+
+  private boolean isEmptied(long instance) throws IOException {
+    return disk.exists(directoryOf(instance).resolve(EMPTIED));
+  }
+
+  private void deleteFilesOf(long instance) throws IOException {
+    for (String name : disk.list(directoryOf(instance))) {
+      if (!name.equals(MANIFEST) && !name.equals(EMPTIED)) {
+        discard(directoryOf(instance).resolve(name));
+      }
+    }
+  }
+
+  /** Returns the state that the last repair has replaced. */
+  public SuspectState suspect() {
+    return suspect;
+  }
+
   /** Returns whether the group has a directory, which {@link #deleteAll} removes. */
   public boolean hasFiles() throws IOException {
     return disk.exists(directory);
@@ -615,6 +669,7 @@ public final class GroupCheckpoints {
     hasSkipped = false;
     isPathDurable = false;
     isDamaged = false;
+    suspect.setExists(false);
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
@@ -665,13 +720,14 @@ public final class GroupCheckpoints {
   }
 
   /**
-   * Records durably that an immutable file is damaged, and with it the checkpoints and the machine
-   * that share it. Rule C12.
+   * Records durably that no machine may load these checkpoints, and that no node may get them. Rule
+   * H3.
    *
-   * @param file its name in the newest checkpoint
+   * @param file the name of a damaged file in the newest checkpoint, or another cause
    */
   public void noteDamage(String file) throws IOException {
     isDamaged = true;
+    DurableFiles.createDirectories(disk, directory);
     DurableFiles.write(disk, directory.resolve(DAMAGED), file.getBytes(UTF_8));
   }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Queue;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
@@ -119,6 +120,20 @@ final class NodeMeters {
         null,
         "Groups of this node that work on none of their running members",
         now -> now.groups().broken());
+    gauge(
+        "skywalker.groups.rebuilding",
+        null,
+        "Replicas of this node that are replacing their state",
+        now -> now.repairs().rebuilding());
+    for (RepairCause cause : RepairCause.values()) {
+      add(
+          "skywalker.repairs",
+          Meter.Type.COUNTER,
+          null,
+          Tags.of("cause", cause.name()),
+          "Repairs of replicas that have begun, by cause",
+          now -> now.repairs().begun().getOrDefault(cause, 0L));
+    }
     counter(
         "skywalker.elections",
         null,

@@ -104,7 +104,14 @@ public final class Codecs<C, Q, R> {
     if (!(proposal.output() instanceof byte[] output)) {
       throw notTyped();
     }
-    return result(output);
+    try {
+      return result(output);
+    } catch (RefusedException refused) {
+      throw RefusedException.DISKS_ARE_FULL.equals(refused.getMessage())
+              && !proposal.detail().isEmpty()
+          ? new RefusedException(refused.getMessage() + ": " + proposal.detail())
+          : refused;
+    }
   }
 
   /**

@@ -13,6 +13,13 @@ public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
+   * The reason for refusing a command that adds data while {@link
+   * io.github.skywalker.api.Execution#isDiskFull}. The caller also gets the contents of the disks.
+   */
+  public static final String DISKS_ARE_FULL =
+      "The disks of the group are full; delete data, or enlarge the disks";
+
+  /**
    * Creates a refusal.
    *
    * @param reason what is wrong, and what the caller can do; equal on all replicas. Null, as from

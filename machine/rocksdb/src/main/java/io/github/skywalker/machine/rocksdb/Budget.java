@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.github.skywalker.paxos.space.CompactionPlan;
+import io.github.skywalker.paxos.space.MachineShare;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -51,7 +53,6 @@ final class Budget {
   static final int MIN_FILES_PER_DATABASE = 20;
 
   private static final int MAX_FILES_PER_DATABASE = 1024;
-  private static final int SPACE_CHECK_MILLIS = 50;
   private static final int COMMIT_CHECK_MILLIS = 1000;
   private static final long MAX_DEFERRED_BYTES = 16 << 20;
   private static final int MAX_WRITERS = 16;
@@ -106,7 +107,7 @@ final class Budget {
   private final Filter filter = new BloomFilter(10);
   private final WriteBufferManager buffers;
   private final Set<RocksFiles> databases = ConcurrentHashMap.newKeySet();
-  private final Map<Object, SharedVolume> volumes = new ConcurrentHashMap<>();
+  private final Map<MachineShare, SharedVolume> volumes = new ConcurrentHashMap<>();
   private final AtomicLong writtenSinceCheck = new AtomicLong();
 
   /** The size from which write buffers are flushed. It is less while a volume is nearly full. */
@@ -129,7 +130,7 @@ final class Budget {
     this.bufferLimit = maxBufferBytes();
     this.filesPerDatabase = shareOfFiles(1);
     this.commits = new CommitBudget(Math.min(MAX_DEFERRED_BYTES, memoryBytes / 8));
-    repeat("check the free space", SPACE_CHECK_MILLIS, this::checkSpace);
+    repeat("check the free space", CompactionPlan.CHECK_MILLIS, this::checkSpace);
     repeat("commit old changes", COMMIT_CHECK_MILLIS, commits::commitOld);
   }
 
@@ -153,7 +154,8 @@ final class Budget {
   /** Returns the volume of an existing directory. */
   SharedVolume volumeOf(Path directory) throws IOException {
     VolumeLimits limits = VolumeLimits.of(directory);
-    return volumes.computeIfAbsent(SharedVolume.idOf(directory), id -> new SharedVolume(limits));
+    return volumes.computeIfAbsent(
+        MachineShare.of(directory), share -> new SharedVolume(limits, share));
   }
 
   private void checkSpace() {

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
+import io.github.skywalker.paxos.space.CompactionPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -87,13 +88,13 @@ final class RocksFiles {
   }
 
   /** Returns nothing if the database is closed. Thread: the timer of the budget. */
-  Optional<SpaceControl.Demand> spaceDemand() {
+  Optional<CompactionPlan.Demand> spaceDemand() {
     return guard.forBudget(
         "measure its tables", () -> Optional.of(space.demand()), Optional.empty());
   }
 
   /** Pauses, continues or starts compactions. Thread: the timer of the budget. */
-  void adaptToSpace(SpaceControl.Permit permit, long free) {
+  void adaptToSpace(CompactionPlan.Permit permit, long free) {
     guard
         .forBudget(
             "control its compactions",

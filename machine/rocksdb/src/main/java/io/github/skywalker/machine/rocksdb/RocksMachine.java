@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
@@ -186,7 +187,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     try {
       for (Execution execution : executions) {
         limitPendingChanges(database);
-        outputs.accept(typed.execute(execution));
+        outputs.accept(executeOne(execution));
       }
       takeover.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
       database.requireUsable(); // A command may have caught a failure of the disk.
@@ -196,6 +197,15 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
       throw failure;
     } finally {
       commits.lock.unlock();
+    }
+  }
+
+  private @Nullable Object executeOne(Execution execution) throws Exception {
+    try {
+      return typed.execute(execution);
+    } catch (Exception | Error failure) {
+      failure.addSuppressed(new FailedExecution(execution));
+      throw failure;
     }
   }
 

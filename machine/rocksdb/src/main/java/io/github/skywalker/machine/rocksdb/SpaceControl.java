@@ -1,6 +1,9 @@
 package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.machine.rocksdb.TableFiles.Table;
+import io.github.skywalker.paxos.space.CompactionPlan.Activity;
+import io.github.skywalker.paxos.space.CompactionPlan.Demand;
+import io.github.skywalker.paxos.space.CompactionPlan.Permit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -24,54 +27,6 @@ final class SpaceControl {
   /** A compaction that RocksDB does not start itself. It waits for its end. Thread: any. */
   interface Work {
     void run() throws RocksDBException;
-  }
-
-  /** Whether a database may begin compactions. */
-  enum Permit {
-    /** The volume has ample space. */
-    UNLIMITED,
-    GRANTED,
-    /** It waits for the compactions of other databases. */
-    AFTER_OTHERS,
-    /** It waits until checkpoints have released obsolete tables. */
-    AFTER_CHECKPOINTS
-  }
-
-  /** The state of the compactions of a database. */
-  enum Activity {
-    /** None is due, and none can begin without a permit. */
-    STOPPED,
-    /** None is due, but RocksDB would begin one after a flush. */
-    READY,
-    DUE,
-    RUNNING
-  }
-
-  /**
-   * The space that a database uses and needs.
-   *
-   * @param obsoleteBytes the size of the tables that only its checkpoints still have
-   * @param compactionBytes the most that its next compaction writes
-   * @param comfortableBytes the free space for several compactions and the flushes beside them
-   */
-  record Demand(
-      Activity activity,
-      long liveBytes,
-      long obsoleteBytes,
-      long compactionBytes,
-      long comfortableBytes) {
-    boolean isDue() {
-      return activity == Activity.DUE || activity == Activity.RUNNING;
-    }
-
-    long runningBytes() {
-      return activity == Activity.RUNNING ? compactionBytes : 0;
-    }
-
-    /** Returns the space that the database may use if it has a permit. */
-    long claimedBytes() {
-      return activity == Activity.STOPPED ? 0 : compactionBytes;
-    }
   }
 
   final DeletedSpace deleted;

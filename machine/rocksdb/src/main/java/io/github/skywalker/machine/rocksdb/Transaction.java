@@ -158,8 +158,7 @@ final class Transaction implements KeyValueStore {
       growth += size(change.key, change.value);
     }
     if (growth > 0 && !(changes.hasDeletions() && removesMoreThan(growth))) {
-      throw new RefusedException(
-          "The disks of the group are full; delete data, or enlarge the disks");
+      throw new RefusedException(RefusedException.DISKS_ARE_FULL);
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.paxos.space.CompactionPlan;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.LogLines;
@@ -273,7 +274,7 @@ class RocksFilesTest {
       RocksFiles db = new RocksFiles(database(), budget); // The timer of the budget ignores it.
 
       try {
-        db.adaptToSpace(SpaceControl.Permit.UNLIMITED, LITTLE_SPACE);
+        db.adaptToSpace(CompactionPlan.Permit.UNLIMITED, LITTLE_SPACE);
         awaitFailedCompaction();
         scenario.run(db);
         long instance = db.reader.storedInstance();

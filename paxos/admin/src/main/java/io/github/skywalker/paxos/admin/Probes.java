@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,8 @@ record Probes(Node node) {
 
   /**
    * Says whether the process can continue. If not, it must be restarted. A replica that waits at a
-   * failed command would fail there again, and is needed to skip the command.
+   * failed command would fail there again, and is needed to skip the command. One that is rebuilt
+   * would have to begin again.
    */
   CompletableFuture<Response> live() {
     return report()
@@ -30,10 +32,18 @@ record Probes(Node node) {
               }
               return groups > 0
                       && report.haltedGroups() == groups
-                      && node.health().waitingGroups().isEmpty()
+                      && node.groups().stream().allMatch(this::needsRestart)
                   ? failed("All groups have halted:\n" + problems(report))
                   : Response.text(HttpResponseStatus.OK, "live");
             });
+  }
+
+  private boolean needsRestart(int group) {
+    try {
+      return node.report(group).needsRestart();
+    } catch (NodeException hasLeft) {
+      return true; // It does not keep the process alive.
+    }
   }
 
   /** Answers with {@link Health#isReady}. */

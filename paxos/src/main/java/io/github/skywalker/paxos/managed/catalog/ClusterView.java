@@ -152,7 +152,7 @@ public final class ClusterView {
     Group own = node == self ? local(group) : null;
     PeerGroups.Hosted hosted = peers.find(node, group);
     return own != null
-        ? own.view().participation() == Participation.ENDED
+        ? own.life().view().hasEnded()
         : hosted != null && hosted.participation() == Participation.ENDED;
   }
 
@@ -204,7 +204,7 @@ public final class ClusterView {
     Group own = local(group);
     return own != null
         && !isWitness(self)
-        && own.readOnly().view().participation() == Participation.VOTES
+        && own.life().view().isActive()
         && own.view().membership().contains(self)
         && !isAboutToLeave(own);
   }

@@ -4,17 +4,14 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
-import io.github.skywalker.network.feed.FeedCalls;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.FeedAnswer;
-import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
@@ -52,14 +49,14 @@ final class Courier {
 
   private final ClusterView view;
   private final CatalogAccess catalog;
-  private final FeedCalls calls;
+  private final MessageCalls calls;
   private final Group group;
   private final String target;
 
   /** The size of the results that the target keeps. */
   private int keptBytes;
 
-  Courier(ClusterView view, CatalogAccess catalog, FeedCalls calls, Group group, String target) {
+  Courier(ClusterView view, CatalogAccess catalog, MessageCalls calls, Group group, String target) {
     this.view = view;
     this.catalog = catalog;
     this.calls = calls;
@@ -92,7 +89,7 @@ final class Courier {
     long count = sent.getWaitingCount();
     return sent.getSerializedSize()
         + (count + 1) * OVERHEAD_BYTES
-        + Math.min(count * Effects.MAX_OUTPUT_BYTES, GroupCalls.MAX_RESULT_BYTES);
+        + Math.min(count * Effects.MAX_OUTPUT_BYTES, MessageReceiver.MAX_RESULT_BYTES);
   }
 
   private @Nullable CompletableFuture<?> begin(CatalogGroup own, SentMessages sent) {
@@ -151,9 +148,11 @@ final class Courier {
         sent.getStreamsList().stream()
             .map(
                 stream ->
-                    call(
+                    calls.deliver(
                         to,
-                        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(stream)))
+                        MessageCall.Delivery.newBuilder()
+                            .setName(own.getName())
+                            .setAnswered(stream)))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -170,15 +169,16 @@ final class Courier {
                         .setAfter(sent.getAnswered())
                         .setUpTo(sent.getAnswered())
                         .build());
-    FeedCall.Delivery.Builder batch =
-        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
+    MessageCall.Delivery.Builder batch =
+        MessageCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
     for (WaitingMessage message : sent.getWaitingList()) {
       if (sender != own.getId() && senderOf(own, message) != sender) {
         break;
       }
       batch.addCommands(message.getCommand());
     }
-    return call(sent.getBound(), batch)
+    return calls
+        .deliver(sent.getBound(), batch)
         .thenCompose(
             results -> {
               keptBytes =
@@ -190,10 +190,6 @@ final class Courier {
   /** Returns the id that a group had when it sent a message. Rule O8. */
   private static int senderOf(CatalogGroup own, WaitingMessage message) {
     return Lineage.senderAt(own, message.getInstance());
-  }
-
-  private CompletableFuture<FeedAnswer> call(int to, FeedCall.Delivery.Builder delivery) {
-    return calls.call(GroupKey.of(to), FeedCall.newBuilder().setDeliver(delivery));
   }
 
   private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {

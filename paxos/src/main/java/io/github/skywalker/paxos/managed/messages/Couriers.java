@@ -4,7 +4,6 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.feed.SentTable;
-import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
@@ -41,7 +40,7 @@ public final class Couriers {
   private final ClusterView view;
   private final CatalogAccess catalog;
   private final MessageHolds holds;
-  private final FeedCalls calls;
+  private final MessageCalls calls;
   private final DeliveryBudget budget;
 
   /** The replicas that have a feed. Thread: management loop. */
@@ -52,7 +51,7 @@ public final class Couriers {
       ClusterView view,
       CatalogAccess catalog,
       MessageHolds holds,
-      FeedCalls calls) {
+      MessageCalls calls) {
     this.loop = resources.loops().ofHeartbeats();
     this.clock = resources.clock();
     this.view = view;

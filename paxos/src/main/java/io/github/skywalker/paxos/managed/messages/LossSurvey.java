@@ -3,13 +3,10 @@ package io.github.skywalker.paxos.managed.messages;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.LostMessages.Range;
-import io.github.skywalker.network.feed.FeedCalls;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.MessageImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,9 +31,9 @@ public final class LossSurvey {
   private final Executor loop;
   private final ClusterView view;
   private final CatalogAccess catalog;
-  private final FeedCalls calls;
+  private final MessageCalls calls;
 
-  public LossSurvey(Executor loop, ClusterView view, CatalogAccess catalog, FeedCalls calls) {
+  public LossSurvey(Executor loop, ClusterView view, CatalogAccess catalog, MessageCalls calls) {
     this.loop = loop;
     this.view = view;
     this.catalog = catalog;
@@ -87,11 +84,11 @@ public final class LossSurvey {
       }
       CatalogGroup row = rest.next();
       return calls
-          .call(GroupKey.of(row.getId()), FeedCall.newBuilder().setTables(true))
+          .tables(row.getId())
           .handleAsync(
-              (answer, failure) -> {
+              (tables, failure) -> {
                 if (failure == null) {
-                  into.add(new Tables(row, answer.getTables()));
+                  into.add(new Tables(row, tables));
                 } else {
                   log.info(
                       "Group {}: its messages cannot be read: {}",

@@ -141,7 +141,7 @@ public final class Mover {
     tasks.poll(
         group.id(),
         "Asking the new member for its progress",
-        () -> group.machineStop().keepsUp(goal.move.getTo(), goal.executed),
+        () -> group.survey().keepsUp(goal.move.getTo(), goal.executed),
         () -> goal.isExecuted = true);
   }
 

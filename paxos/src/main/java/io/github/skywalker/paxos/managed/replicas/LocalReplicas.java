@@ -163,7 +163,7 @@ public final class LocalReplicas {
     } else if (row != null
         && group != null
         && id != Catalog.GROUP
-        && group.machineStop().needsNewMachines()) {
+        && group.life().view().needsMachines()) {
       tasks.run(id, "Replacing the machines", () -> renew(row, group));
     } else if (row != null && group != null) {
       former.releaseIfSafe(row, group.view());
@@ -301,16 +301,14 @@ public final class LocalReplicas {
         row.hasRecoveredFrom());
   }
 
-  /** Gives a replica new machines, after a command was skipped. Rule K4. */
+  /** Gives a replica that is being rebuilt new machines. Rule H4. */
   private CompletableFuture<Void> renew(CatalogGroup row, Group group) {
     List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
-    return group
-        .renewal()
-        .start(
-            () -> {
-              removal.tellTypes(row.getId());
-              return configure(row, typeOf(row), founders);
-            });
+    return group.createMachines(
+        () -> {
+          removal.tellTypes(row.getId());
+          return configure(row, typeOf(row), founders);
+        });
   }
 
   /** Thread: the loop that opens the group. */

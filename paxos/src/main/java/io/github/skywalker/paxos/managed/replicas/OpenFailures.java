@@ -76,10 +76,10 @@ public final class OpenFailures {
   /** Notes that a replica is about to be set aside. */
   void replaced(CatalogGroup row) {
     Group group = view.local(row.getId());
-    if (group != null && group.machineStop().hasFailed()) {
+    if (group != null && group.life().view().failure() != null) {
       failedMachines
           .computeIfAbsent(row.getType(), type -> new ConcurrentSkipListMap<>())
-          .put(row.getId(), "its replica was replaced, because " + group.machineStop().reason());
+          .put(row.getId(), "its replica was replaced, because " + group.life().view().reason());
     }
   }
 
@@ -139,7 +139,7 @@ public final class OpenFailures {
                   && group != null
                   && row.getType().equals(type)
                   && row.getMembersList().contains(view.self())
-                  && group.machineStop().reason() == null;
+                  && group.life().view().stopReason() == null;
             });
   }
 

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 final class CallRequests {
   private final NearestReplicas nearest;
   private final FeedRequests feeds;
+  private final MessageRequests messages;
   private final RequestTargets targets;
   private final ResultSender sender;
   private final OpenAttempts attempts;
@@ -43,6 +44,7 @@ final class CallRequests {
       OpenAttempts attempts) {
     this.nearest = nearest;
     this.feeds = feeds;
+    this.messages = new MessageRequests(view);
     this.targets = targets;
     this.sender = sender;
     this.attempts = attempts;
@@ -79,6 +81,10 @@ final class CallRequests {
 
   void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group) {
     answerLater(from, request, row, group, feeds.call(from, request, row, group, turns));
+  }
+
+  void callReceiver(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    answerLater(from, request, row, group, messages.serve(from, request, group));
   }
 
   void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group) {

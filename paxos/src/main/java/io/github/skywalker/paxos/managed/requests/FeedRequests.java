@@ -2,10 +2,7 @@ package io.github.skywalker.paxos.managed.requests;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
-import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.feed.WatchServer;
@@ -20,8 +17,6 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.GroupRequest;
-import io.github.skywalker.proto.MessageImage;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -59,19 +54,8 @@ public final class FeedRequests implements WatchedGroups {
           .libraryBarrier(null)
           .thenApply(applied -> list(call.getList()).toByteArray());
     }
-    if (call.hasTables() && !from.isClient()) {
-      return group
-          .reads()
-          .libraryRead(ReadConsistency.LINEARIZABLE, () -> tablesOf(group))
-          .thenApply(tables -> FeedAnswer.newBuilder().setTables(tables).build().toByteArray());
-    }
-    if (from.isClient() && (!allowsClients || call.hasDeliver())) {
-      throw new IllegalArgumentException(
-          allowsClients ? "only groups send messages" : WatchServer.NOT_ALLOWED);
-    }
-    if (call.hasDeliver() && !view.hasFormat4()) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
+    if (from.isClient() && !allowsClients) {
+      throw new IllegalArgumentException(WatchServer.NOT_ALLOWED);
     }
     if (call.hasQuery()) {
       return turns.ask(
@@ -150,14 +134,5 @@ public final class FeedRequests implements WatchedGroups {
     }
     CatalogNode node = better == view.self() ? null : state.node(better);
     return new Place(serves ? group : null, false, node == null ? null : node.getMember());
-  }
-
-  private static MessageImage tablesOf(Group group) {
-    try (HeldMessages messages = group.applier().feed().messages()) {
-      return messages.outline();
-    } catch (IOException unreadable) {
-      throw new NodeException(
-          Status.UNAVAILABLE, "a message cannot be read: " + unreadable.getMessage());
-    }
   }
 }

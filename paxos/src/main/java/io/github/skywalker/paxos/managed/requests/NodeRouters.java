@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
@@ -128,8 +129,8 @@ public final class NodeRouters {
   }
 
   /** Returns the calls between groups. Their futures complete on the loop of the heartbeats. */
-  public FeedCalls messageCalls(Duration timeout) {
-    return (key, call) -> FeedCalls.through(shardOf(key.id()).messages, timeout).call(key, call);
+  public MessageCalls messageCalls(Duration timeout) {
+    return new MessageCalls(group -> shardOf(group).messages, timeout);
   }
 
   /** Returns the watches of feeds, which belong to the loop of the heartbeats. */

@@ -73,7 +73,7 @@ final class ProposalRequests {
   private void answerRun(
       Requester to, GroupRequest run, CatalogGroup row, Group group, ProposeResult result) {
     if (result.output() instanceof RunResults results) {
-      answerRun(to, run, group, results.all());
+      answerRun(to, run, group, results.all(), result.detail());
     } else {
       Runs.divide(run).forEach(each -> answerProposal(to, each, row, group, result, failure -> {}));
     }
@@ -81,12 +81,13 @@ final class ProposalRequests {
   }
 
   /** Sends the results of a run, with one reply for those that differ only in their outputs. */
-  private void answerRun(Requester to, GroupRequest run, Group group, List<SessionResult> results) {
+  private void answerRun(
+      Requester to, GroupRequest run, Group group, List<SessionResult> results, String detail) {
     int next = 0;
     while (next < results.size()) {
       List<@Nullable Object> outputs = CommonReply.outputs(results, next, sender.maxOutputBytes);
       GroupReply.Builder reply =
-          replyOf(run, results.get(next))
+          replyOf(run, results.get(next), detail)
               .setSequence(run.getSequence() + next)
               .setFurther(outputs.size() - 1);
       sender.send(to, ResultSender.masterOf(group), reply.setGroup(group.id()), outputs);
@@ -102,7 +103,7 @@ final class ProposalRequests {
       ProposeResult result,
       Consumer<GroupReply> refused) {
     if (result.output() instanceof SessionResult outcome) {
-      GroupReply.Builder reply = replyOf(request, outcome).setGroup(group.id());
+      GroupReply.Builder reply = replyOf(request, outcome, result.detail()).setGroup(group.id());
       sender.send(
           to, ResultSender.masterOf(group), reply, Collections.singletonList(outcome.output()));
       return;
@@ -174,10 +175,12 @@ final class ProposalRequests {
         : how.withRequestId(new RequestId(request.getRequestMillis(), request.getRequestRandom()));
   }
 
-  private static GroupReply.Builder replyOf(GroupRequest request, SessionResult outcome) {
+  private static GroupReply.Builder replyOf(
+      GroupRequest request, SessionResult outcome, String detail) {
     return switch (outcome.kind()) {
       case OPENED -> Replies.to(request, GroupReply.Kind.OPENED).setOpened(outcome.number());
-      case EXECUTED -> Replies.to(request, GroupReply.Kind.DONE).setInstance(outcome.number());
+      case EXECUTED ->
+          Replies.to(request, GroupReply.Kind.DONE).setInstance(outcome.number()).setDetail(detail);
       case OUTPUT_LOST ->
           Replies.to(request, GroupReply.Kind.OUTPUT_LOST).setInstance(outcome.number());
       case CANCELLED -> Replies.to(request, GroupReply.Kind.CANCELLED);

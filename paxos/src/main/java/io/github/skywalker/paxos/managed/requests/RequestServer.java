@@ -18,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +88,7 @@ public final class RequestServer {
       case OPEN, PROPOSE, PROPOSE_IN_VERSION, CANCEL -> inGroup(proposals::propose);
       case PROPOSE_RUN -> this::serveRun;
       case QUERY, QUERY_MACHINE -> callInGroup(calls::query);
-      case FEED_CALL -> callInGroup(calls::callFeed);
+      case FEED_CALL -> either(MessageRequests::isFor, calls::callReceiver, calls::callFeed);
       case CREATE_GROUP -> callInGroup(calls::createGroup);
       case FEED_POLL -> (from, request, refusal) -> feeds.watches.received(from, request);
       case PROBE -> (from, request, refusal) -> from.reply(answerProbe(from, request));
@@ -117,6 +118,12 @@ public final class RequestServer {
 
   private static void refuseKind(Requester from, GroupRequest request) {
     from.reply(Replies.refusal(request, Status.CONFLICT, Replies.INVALID_KIND));
+  }
+
+  private Handler either(Predicate<GroupRequest> isFirst, CallHandler first, CallHandler second) {
+    return callInGroup(
+        (from, request, row, group) ->
+            (isFirst.test(request) ? first : second).serve(from, request, row, group));
   }
 
   private Handler callInGroup(CallHandler handler) {

@@ -95,11 +95,11 @@ final class RequestTargets {
   }
 
   GroupReply notServed(GroupRequest request, CatalogGroup row, @Nullable Group group) {
-    String stopped = group == null ? null : group.machineStop().reason();
+    String stopped = group == null ? null : group.life().view().stopReason();
     String why = "node " + view.self() + " does not serve " + GroupKey.of(request);
     GroupReply reply =
         retry(request, row, why + (stopped == null ? " at present" : ": " + stopped));
-    return group != null && group.machineStop().failsOnMajority()
+    return group != null && group.life().view().failsOnMajority()
         ? reply.toBuilder().setStatus(Status.HALTED.name()).build()
         : reply;
   }

@@ -11,9 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.security.Security;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -143,10 +140,10 @@ public final class ServerLifetime {
    * Returns why a node needs a restart; null if it does not. The groups of a closed node count as
    * halted. A node that pauses, only learns, or has no majority needs no restart. Nor does a halted
    * replica of a managed group, because the cluster replaces it. Nor does a replica that waits at a
-   * failed command: it would fail there again, and is needed to skip the command.
+   * failed command: it would fail there again, and is needed to skip the command. A replica that is
+   * rebuilt needs one only for new machines.
    */
   static @Nullable String findFailure(Node node) {
-    List<GroupReport> halted = new ArrayList<>();
     for (int group : node.groups()) {
       GroupReport report;
       try {
@@ -154,24 +151,11 @@ public final class ServerLifetime {
       } catch (NodeException hasLeft) {
         continue; // A managed group has moved to another node meanwhile.
       }
-      if (report.phase() == GroupReport.Phase.HALTED && !isManaged(node, group)) {
-        halted.add(report);
+      if (report.needsRestart() && !isManaged(node, group)) {
+        return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
       }
     }
-    if (halted.isEmpty()) {
-      return null;
-    }
-    Set<Integer> waiting = node.health().waitingGroups();
-    return halted.stream()
-        .filter(report -> !waiting.contains(report.group()))
-        .map(
-            report ->
-                "group "
-                    + report.group()
-                    + " has halted: "
-                    + report.haltReason().orElse("see the log"))
-        .findFirst()
-        .orElse(null);
+    return null;
   }
 
   private static boolean isManaged(Node node, int group) {

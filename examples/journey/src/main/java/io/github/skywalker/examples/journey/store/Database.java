@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
@@ -168,7 +169,7 @@ public final class Database implements StateMachine, AutoCloseable {
             disk().freeDeletedSpace();
           }
           for (int i = 0; i < outputs.length; i++) {
-            outputs[i] = interpreter.execute(executions.get(i));
+            outputs[i] = interpret(executions.get(i));
           }
           executedUpTo = instance;
           // A restarted server routes keys by the stored distribution, so a new one is stored at
@@ -180,6 +181,15 @@ public final class Database implements StateMachine, AutoCloseable {
           }
         });
     return outputs;
+  }
+
+  private @Nullable Object interpret(Execution execution) throws IOException {
+    try {
+      return interpreter.execute(execution);
+    } catch (IOException | RuntimeException | Error failure) {
+      failure.addSuppressed(new FailedExecution(execution));
+      throw failure;
+    }
   }
 
   @Override

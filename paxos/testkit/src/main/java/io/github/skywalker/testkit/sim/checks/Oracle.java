@@ -226,6 +226,14 @@ public final class Oracle {
       }
 
       @Override
+      public void rebuilt(int group) {
+        figures.count("replicas rebuilt");
+        if (isChecked && observes(group)) {
+          group(group).observed(host).renewed();
+        }
+      }
+
+      @Override
       public void cleaned(int group, long upTo) {
         if (isChecked && observes(group)) {
           trace.line(host.id(), "[%d] log cleaned up to %d", group, upTo);

@@ -1,20 +1,25 @@
-package io.github.skywalker.paxos.stages;
+package io.github.skywalker.paxos.space;
 
 import java.util.List;
 
 /**
- * The files that the machines of a node keep on its disk, and the space that they need next. They
- * can grow without a write of the log. Rules C13 and C16.
+ * The files of all machines and feeds of a node, and the space that they need next. Rules C13 and
+ * C16.
  *
  * @param linkedBytes the size of the files that the newest checkpoints have linked
- * @param storedBytes the size of the values since the last captures
- * @param unprovenBytes the size of the values that no complete checkpoint shows to be in the files
- * @param unappliedBytes the size of the values that the machines have not executed
- * @param groups the number of groups with such machines
+ * @param eventBytes the part of that size that consists of events
+ * @param groups the number of groups whose machines have files
+ * @see GroupUsage.Machines
  */
 record StateFiles(
-    long linkedBytes, long storedBytes, long unprovenBytes, long unappliedBytes, int groups) {
-  static final StateFiles NONE = new StateFiles(0, 0, 0, 0, 0);
+    long linkedBytes,
+    long eventBytes,
+    long storedBytes,
+    long unprovenBytes,
+    long unappliedBytes,
+    int groups) {
+
+  static final StateFiles NONE = new StateFiles(0, 0, 0, 0, 0, 0);
 
   /** The space for the small files that a group writes at a start or a checkpoint. */
   private static final long BYTES_PER_GROUP = 16 << 10;
@@ -30,25 +35,27 @@ record StateFiles(
   /** The most that machines are expected to buffer, or to write during a checkpoint. */
   private static final long MAX_LEAD_BYTES = 1 << 30;
 
-  static StateFiles of(List<SpaceHolder> all) {
+  static StateFiles of(List<GroupUsage> all) {
     long linked = 0;
+    long events = 0;
     long stored = 0;
     long unproven = 0;
     long unapplied = 0;
     int groups = 0;
-    for (SpaceHolder each : all) {
-      linked += each.space().linkedBytes();
-      stored += each.space().storedBytes();
-      unproven += each.space().owedBytes();
-      unapplied += each.unappliedBytes();
-      groups += each.group().applier().storesOwnState() ? 1 : 0;
+    for (GroupUsage each : all) {
+      linked += each.checkpoints().linkedBytes();
+      events += each.checkpoints().eventBytes();
+      stored += each.machines().storedBytes();
+      unproven += each.machines().unprovenBytes();
+      unapplied += each.machines().unappliedBytes();
+      groups += each.machines().haveFiles() ? 1 : 0;
     }
-    return new StateFiles(linked, stored, unproven, unapplied, groups);
+    return new StateFiles(linked, events, stored, unproven, unapplied, groups);
   }
 
   /** Returns whether the files are large enough to count. */
   boolean exist() {
-    return bytes() >= SpaceSurvey.MIN_BYTES;
+    return bytes() >= VolumePlan.MIN_BYTES;
   }
 
   /** Returns the approximate size of the files. */
@@ -56,9 +63,9 @@ record StateFiles(
     return linkedBytes + Math.max(storedBytes, unprovenBytes);
   }
 
-  /** Returns the room for compactions. */
+  /** Returns the room for compactions. Events are never rewritten. */
   long rewrittenBytes() {
-    long rewritten = linkedBytes / REWRITTEN_SHARE;
+    long rewritten = (linkedBytes - eventBytes) / REWRITTEN_SHARE;
     return rewritten + Math.min(rewritten, MAX_EXTRA_BYTES);
   }
 

@@ -1,0 +1,184 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.LifeEffect;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the effects of the life of a replica. {@link RebuildSteps} does those that change its
+ * state. Thread: group loop, or the thread that opens the group.
+ */
+final class LifeEffects implements LifeEffect.Handler {
+
+  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
+
+  private final GroupContext context;
+  private final int group;
+  private final LifeLoop life;
+  private final GroupLoop groupLoop;
+  private final Applier applier;
+  private final GroupReads reads;
+  private final OutcomeHandler outcomes;
+  private final ReplicaSurvey survey;
+  private final Runnable announce;
+
+  /** Null if the node keeps its data in memory. Such a replica is never rebuilt. */
+  private final @Nullable RebuildSteps steps;
+
+  private boolean areReadsSuspended;
+
+  LifeEffects(
+      GroupContext context,
+      LifeLoop life,
+      GroupLoop groupLoop,
+      GroupReads reads,
+      OutcomeHandler outcomes,
+      ReplicaSurvey survey,
+      @Nullable RebuildSteps steps,
+      Runnable announce) {
+    this.context = context;
+    this.group = context.options().id();
+    this.life = life;
+    this.groupLoop = groupLoop;
+    this.applier = outcomes.applier();
+    this.reads = reads;
+    this.outcomes = outcomes;
+    this.survey = survey;
+    this.steps = steps;
+    this.announce = announce;
+  }
+
+  @Override
+  public void changed() {
+    String stopReason = life.view().stopReason();
+    if (stopReason != null) {
+      reads.suspend(stopReason);
+    } else if (areReadsSuspended) {
+      reads.resume(groupLoop.view().chosenUpTo());
+    }
+    if (areReadsSuspended != (stopReason != null)) {
+      areReadsSuspended = stopReason != null;
+      announce.run();
+    }
+  }
+
+  @Override
+  public void stopMachines() {
+    applier.stop();
+  }
+
+  @Override
+  public void useSkips(LifeEffect.UseSkips effect) {
+    applier.skip(effect.skips());
+  }
+
+  /* Reports. */
+
+  @Override
+  public void report(LifeEffect.Report effect) {
+    Fault fault = effect.fault();
+    String advice =
+        switch (fault.cause()) {
+          case DAMAGED_FILE -> " Check the disk.";
+          case FAILED_MACHINE, DIFFERENT_STATE ->
+              " Find the cause: a machine may depend only on its commands.";
+          case NO_ROOM -> " This node deletes its state first. Enlarge the disk.";
+          case SKIPPED_COMMAND -> "";
+        };
+    log.error(
+        "Group {} is rebuilt on node {} ({}): {}.{}",
+        group,
+        context.node(),
+        fault.cause(),
+        fault.detail(),
+        advice);
+    context.observer().repairing(group, fault.cause(), fault.detail());
+  }
+
+  @Override
+  public void repaired(LifeEffect.Repaired effect) {
+    log.warn("Group {} is repaired on node {} ({}).", group, context.node(), effect.cause());
+  }
+
+  @Override
+  public void warn(LifeEffect.Warn effect) {
+    log.error("Group {} on node {}: {}.", group, context.node(), effect.warning());
+  }
+
+  @Override
+  public void tellListeners(LifeEffect.TellListeners effect) {
+    log.error("Group {} stops on node {}: {}.", group, context.node(), effect.reason());
+    outcomes.tellHalted(effect.reason());
+  }
+
+  /* The core. It may be in the middle of a step. */
+
+  @Override
+  public void end(LifeEffect.End effect) {
+    groupLoop.post(new Event.Halt(effect.reason()));
+  }
+
+  @Override
+  public void handOver(LifeEffect.HandOver effect) {
+    long deadline = context.clock().nanos() + context.options().proposeTimeout().toNanos();
+    ProposeCallback ignored = result -> {}; // The next survey tries again.
+    groupLoop.post(new Event.Retire(ignored, effect.node(), deadline));
+  }
+
+  /* Other replicas. */
+
+  @Override
+  public void setTimer(LifeEffect.SetTimer effect) {
+    context.loop().at(effect.nanos(), () -> life.step(new LifeEvent.Tick(effect.ticket())));
+  }
+
+  @Override
+  public void askReplicas(LifeEffect.AskReplicas effect) {
+    survey.ask(
+        answers -> life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(answers))));
+  }
+
+  @Override
+  public void askForState(LifeEffect.AskForState effect) {
+    survey.askForCheckpoint(effect.node(), effect.instance());
+  }
+
+  /* The state. */
+
+  private RebuildSteps steps() {
+    return Objects.requireNonNull(steps, "A replica without a disk is rebuilt");
+  }
+
+  @Override
+  public void preserve(LifeEffect.Preserve effect) {
+    steps().preserve(effect.ticket());
+  }
+
+  @Override
+  public void store(LifeEffect.Store effect) {
+    steps().store(effect);
+  }
+
+  @Override
+  public void deleteState(LifeEffect.DeleteState effect) {
+    steps().deleteState(effect);
+  }
+
+  @Override
+  public void adopt(LifeEffect.Adopt effect) {
+    steps().adopt(effect);
+  }
+
+  @Override
+  public void startMachines(LifeEffect.StartMachines effect) {
+    steps().startMachines(effect.ticket());
+  }
+}

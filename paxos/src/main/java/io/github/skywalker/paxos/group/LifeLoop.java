@@ -1,0 +1,68 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.paxos.life.Life;
+import io.github.skywalker.paxos.life.LifeEffect;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.life.Situation;
+import io.github.skywalker.util.RunLoop;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Steps the {@link Life} of a replica, and passes its effects on.
+ *
+ * <p>Thread: any, unless a method says otherwise. The life is guarded by this object.
+ */
+public final class LifeLoop {
+
+  private final Life life;
+  private final RunLoop loop;
+  private final Supplier<Situation> situation;
+  private final Consumer<LifeEffect> effects;
+  private volatile LifeView view;
+
+  LifeLoop(Life life, RunLoop loop, Supplier<Situation> situation, Consumer<LifeEffect> effects) {
+    this.life = life;
+    this.loop = loop;
+    this.situation = situation;
+    this.effects = effects;
+    this.view = life.view();
+  }
+
+  /** Returns the state after the last step. */
+  public LifeView view() {
+    return view;
+  }
+
+  /** Steps the life on the group loop. */
+  public void post(LifeEvent event) {
+    loop.execute(() -> step(event));
+  }
+
+  /** Thread: group loop, or the thread that opens the group. */
+  void step(LifeEvent event) {
+    take(event).forEach(effects);
+  }
+
+  /** Changes the view before this method returns. The effects follow on the group loop. */
+  void stepAtOnce(LifeEvent event) {
+    List<LifeEffect> taken = take(event);
+    loop.execute(() -> taken.forEach(effects));
+  }
+
+  private List<LifeEffect> take(LifeEvent event) {
+    Situation now = situation.get();
+    synchronized (this) {
+      List<LifeEffect> taken = life.step(event, now);
+      view = life.view();
+      return taken;
+    }
+  }
+
+  /** See {@link Life#awaits}. */
+  synchronized boolean awaits(long ticket) {
+    return life.awaits(ticket);
+  }
+}

@@ -1,0 +1,311 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Applier.MachineSet;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
+import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.LifeEffect;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.MemoryAlarm;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the steps of a rebuild on the disk and the machines, and reports their results to the
+ * life of the replica. It decides nothing.
+ *
+ * <p>Thread: group loop, unless a method says otherwise.
+ */
+final class RebuildSteps {
+
+  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
+
+  private final GroupContext context;
+  private final int group;
+  private final NodeServices services;
+  private final LifeLoop life;
+  private final GroupLoop groupLoop;
+  private final OutcomeHandler outcomes;
+  private final Applier applier;
+  private final GroupShutdown shutdown;
+  private final GroupCheckpoints kept;
+  private final CheckpointScheduler checkpoints;
+
+  /** The loop for calls of machines that may block. */
+  private final Executor opening;
+
+  /** The options with the newest machines and listeners. Thread: any. */
+  private volatile GroupOptions options;
+
+  RebuildSteps(
+      GroupContext context,
+      NodeServices services,
+      LifeLoop life,
+      GroupLoop groupLoop,
+      OutcomeHandler outcomes,
+      GroupShutdown shutdown,
+      GroupCheckpoints kept,
+      CheckpointScheduler checkpoints) {
+    this.context = context;
+    this.options = context.options();
+    this.group = options.id();
+    this.services = services;
+    this.life = life;
+    this.groupLoop = groupLoop;
+    this.outcomes = outcomes;
+    this.applier = outcomes.applier();
+    this.shutdown = shutdown;
+    this.kept = kept;
+    this.checkpoints = checkpoints;
+    this.opening = task -> services.resources().loops().ofOpening(group).execute(task);
+  }
+
+  /* The disk. */
+
+  void preserve(long ticket) {
+    var unused =
+        checkpoints
+            .takeIfRoom()
+            .whenComplete((instance, failure) -> life.post(new LifeEvent.StepDone(ticket)));
+  }
+
+  void store(LifeEffect.Store marks) {
+    new Task(marks.ticket())
+        .last(
+            context.checkpointLoop(),
+            () -> {
+              if (marks.marksMachines()) {
+                kept.noteLoading(0);
+              }
+              if (!marks.mark().isEmpty()) {
+                kept.noteDamage(marks.mark());
+              }
+              if (marks.keepsSuspect()) {
+                kept.suspect().keepNewest();
+              }
+              if (!marks.skips().isEmpty()) {
+                kept.noteSkipped(marks.skips().encode());
+              }
+            });
+  }
+
+  void deleteState(LifeEffect.DeleteState effect) {
+    Task task = new Task(effect.ticket());
+    task.withMachines(
+        applier::inOrder,
+        () -> {
+          applier.discardState(effect.discardsMachines());
+          task.lastIfAwaited(context.checkpointLoop(), kept::deleteState);
+        });
+  }
+
+  /** After a crash in between, the repair begins again, or Rule C6 completes it. */
+  void adopt(LifeEffect.Adopt effect) {
+    long instance = effect.instance();
+    new Task(effect.ticket())
+        .lastIfAwaited(
+            context.checkpointLoop(),
+            () -> {
+              Invariant.check(
+                  kept.newest() >= instance,
+                  "The checkpoint %d is adopted, but the newest one is %d",
+                  instance,
+                  kept.newest());
+              kept.noteLoading(instance);
+              kept.keep(0, each -> each >= instance);
+              kept.forgetDamage();
+            });
+  }
+
+  /* The machines. */
+
+  /** See {@link Group#createMachines}. Thread: any. */
+  CompletableFuture<Void> createMachines(Callable<GroupOptions> create) {
+    Task task = new Task(LifeEvent.CreationFailed::new);
+    return shutdown.replaceMachines(
+        () -> {
+          task.run(
+              opening,
+              () -> {
+                GroupOptions next = create.call();
+                MachineLife machines = services.resources().machines().of(next);
+                shutdown.use(machines);
+                machines.requireNew();
+                options = next;
+                task.end(new LifeEvent.MachinesCreated());
+              });
+          return task.done;
+        });
+  }
+
+  void startMachines(long ticket) {
+    Task task = new Task(ticket);
+    Skips skips = applier.skips();
+    task.withMachines(
+        opening,
+        () -> {
+          MachineSet machines = applier.prepare(options.machines());
+          task.run(context.checkpointLoop(), () -> findCheckpoint(task, machines, skips));
+        });
+  }
+
+  /** Thread: checkpoint loop. */
+  private void findCheckpoint(Task task, MachineSet machines, Skips skips) throws IOException {
+    if (!life.awaits(task.ticket)) {
+      task.done.complete(null);
+      return;
+    }
+    IntactCheckpoint.Found found =
+        IntactCheckpoint.find(
+            kept, skips, logBeginsAfter(), instance -> true, services::canFetchState);
+    Fault fault = found == null ? null : found.fault();
+    if (fault != null) {
+      task.end(new LifeEvent.StateUnusable(task.ticket, fault));
+      return;
+    } else if (found == null && !machines.isEmpty()) {
+      throw new IOException(
+          "the machines have the state of the former ones, and there is no checkpoint to replace"
+              + " it. GroupType.removed must delete the files of the machines");
+    } else if (found == null) {
+      kept.noteLoaded();
+    }
+    task.run(context.loop(), () -> restart(task, machines, found == null ? null : found.image()));
+  }
+
+  /** Thread: any. */
+  private long logBeginsAfter() {
+    return Math.max(
+        groupLoop.coveredUpTo(), services.resources().storage().log().cleanedUpTo(group));
+  }
+
+  private void restart(Task task, MachineSet machines, @Nullable GroupImage image)
+      throws IOException {
+    long last = groupLoop.view().chosenUpTo();
+    // A checkpoint of another node that is not installed yet begins this step again.
+    if (!life.awaits(task.ticket) || (image != null && image.instance() > last)) {
+      task.done.complete(null);
+      return;
+    }
+    BuiltInState state = new BuiltInState(groupLoop.view().founding());
+    if (image != null) {
+      state.restore(image);
+    }
+    long first = state.executedUpTo() + 1;
+    if (first <= logBeginsAfter()) {
+      throw new IOException(
+          "this node has no usable checkpoint, and its log begins after instance "
+              + logBeginsAfter());
+    }
+
+    log.info("Group {}: the machines execute the instances {} to {}.", group, first, last);
+    services.peers().comparison().forget(group);
+    services.probe().rebuilt(group);
+    LifeEvent done = new LifeEvent.StepDone(task.ticket);
+    life.step(done);
+    applier.restart(machines, () -> life.awaits(task.ticket));
+    applier.inOrder(() -> task.done.complete(null));
+    if (image != null) {
+      checkpoints.load(image.instance(), state.time(), false);
+    }
+    applier.inOrder(() -> life.post(done));
+    applier.replay(state, last);
+    groupLoop.tellReadable();
+    outcomes.renewListeners(options);
+  }
+
+  private interface Part {
+    void run() throws Exception;
+  }
+
+  /** One step, whose parts run on several loops. Thread: any. */
+  private final class Task {
+    final long ticket;
+    final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final Function<String, LifeEvent> failure;
+
+    Task(long ticket) {
+      this.ticket = ticket;
+      this.failure = reason -> new LifeEvent.StepFailed(ticket, reason);
+    }
+
+    /** Creates a task that the life has not asked for by an effect. */
+    Task(Function<String, LifeEvent> failure) {
+      this.ticket = 0;
+      this.failure = failure;
+    }
+
+    void run(Executor loop, Part part) {
+      loop.execute(
+          () -> {
+            try {
+              part.run();
+            } catch (Exception | Error failed) {
+              MemoryAlarm.check(failed);
+              log.error("Group {}: a step of its repair has failed.", group, failed);
+              end(failure.apply(failed.toString()));
+            }
+          });
+    }
+
+    /** Runs a part when no call of the machines runs. They stay open until the task is done. */
+    void withMachines(Executor loop, Part part) {
+      var unused =
+          shutdown.reloadMachines(
+              () -> {
+                run(loop, ifAwaited(part));
+                return done;
+              });
+    }
+
+    void last(Executor loop, Part part) {
+      run(loop, andEnd(part));
+    }
+
+    void lastIfAwaited(Executor loop, Part part) {
+      run(loop, ifAwaited(andEnd(part)));
+    }
+
+    private Part andEnd(Part part) {
+      return () -> {
+        part.run();
+        end(new LifeEvent.StepDone(ticket));
+      };
+    }
+
+    /** The files of a replica that has ended may belong to a new one. */
+    private Part ifAwaited(Part part) {
+      return () -> {
+        if (life.awaits(ticket)) {
+          part.run();
+        } else {
+          done.complete(null);
+        }
+      };
+    }
+
+    void end(LifeEvent result) {
+      context
+          .loop()
+          .execute(
+              () -> {
+                life.step(result);
+                done.complete(null);
+              });
+    }
+  }
+}

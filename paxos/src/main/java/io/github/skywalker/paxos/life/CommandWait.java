@@ -1,0 +1,101 @@
+package io.github.skywalker.paxos.life;
+
+import io.github.skywalker.machine.MachineFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The wait of a replica at a command that has thrown. The surveys show whether the fault is one of
+ * the command, or one of this replica. Rules K1, K2.
+ */
+final class CommandWait {
+
+  /** The time that running replicas get to reach the command, before the wait is reported. */
+  private static final long PATIENCE_NANOS = 3_000_000_000L;
+
+  private final MachineFailure failure;
+  private final long since;
+  private final String reason;
+
+  /** The first node that has reported that it has executed the instance; 0 if none has. */
+  private int executor;
+
+  /** The {@code chosenUpTo} of that node in that report. */
+  private long chosenByExecutor;
+
+  private boolean isConfirmed;
+  private boolean failsOnMajority;
+
+  CommandWait(MachineFailure failure, Situation now) {
+    this.failure = failure;
+    this.since = now.nanos();
+    this.reason = failure.describe() + advice(failure, now.hasFormat());
+  }
+
+  private static String advice(MachineFailure failure, boolean canSkip) {
+    boolean mayBeLocal =
+        failure.thrown() instanceof IOException || failure.thrown() instanceof UncheckedIOException;
+    String mend =
+        (mayBeLocal
+                ? ". If a file or the disk of this node is the cause, repair only this node."
+                    + " Otherwise,"
+                : ";")
+            + " all nodes execute the same value, so the group probably halts on each of them";
+    if (!canSkip) {
+      return mend;
+    }
+    return mend
+        + ". Deploy a corrected machine"
+        + (failure.commands().isEmpty()
+            ? ""
+            : ", or skip the command: see \"skywalker failed-command " + failure.group() + '"');
+  }
+
+  MachineFailure failure() {
+    return failure;
+  }
+
+  String reason() {
+    return reason;
+  }
+
+  /** Whether the other replicas have had their chance to execute the command, and none has. */
+  boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  boolean failsOnMajority() {
+    return failsOnMajority;
+  }
+
+  void surveyed(Survey survey, int self, Situation now) {
+    long instance = failure.instance();
+    List<Integer> executors = survey.nodes(answer -> answer.hasExecuted(instance));
+    if (executor == 0 && !executors.isEmpty()) {
+      executor = executors.get(0);
+      chosenByExecutor = Objects.requireNonNull(survey.answers().get(executor)).chosenUpTo();
+    }
+    boolean mayStillExecute =
+        now.nanos() - since < PATIENCE_NANOS
+            && !survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).isEmpty();
+    isConfirmed = executor == 0 && !mayStillExecute;
+    failsOnMajority = isConfirmed && survey.hasMajorityFailed(instance, self, now.fullMembers());
+  }
+
+  /**
+   * Returns whether the fault is one of this replica. The other node may have loaded a checkpoint
+   * in which the command is skipped, so this replica first learns all values of that node.
+   */
+  boolean isOwnFault(Situation now) {
+    return executor != 0 && now.chosenUpTo() >= chosenByExecutor;
+  }
+
+  String describeOwnFault() {
+    return failure.describe()
+        + "; "
+        + (executor == 0 ? "another node" : "node " + executor)
+        + " has executed this instance, so the fault is one of this replica";
+  }
+}

@@ -1,0 +1,212 @@
+package io.github.skywalker.paxos.life;
+
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.paxos.peers.Participation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input of a {@link Life}. An event with a ticket answers the {@link LifeEffect} with that
+ * ticket, and is ignored if the replica has begun another step since.
+ */
+public sealed interface LifeEvent {
+
+  /** Calls the method of the handler for this kind of event. */
+  void to(Handler handler);
+
+  /** The replica begins to take part in its group. */
+  record Started() implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.started();
+    }
+  }
+
+  /**
+   * The core has begun or ceased to vote, or has ended.
+   *
+   * @param reason null if it votes
+   */
+  record VotingChanged(Participation participation, @Nullable String reason) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.votingChanged(this);
+    }
+  }
+
+  /** A call of a machine has thrown an exception. */
+  record MachineFailed(MachineFailure failure) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.machineFailed(failure);
+    }
+  }
+
+  /** A value or a checkpoint cannot be applied, although no command has thrown. */
+  record ApplyFailed(String reason) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.applyFailed(reason);
+    }
+  }
+
+  /**
+   * A fault of the state was found.
+   *
+   * @param instance the last instance of the faulty state; {@link Long#MAX_VALUE} for the present
+   *     state
+   */
+  record FaultFound(Fault fault, long instance) implements LifeEvent {
+    public FaultFound(Fault fault) {
+      this(fault, Long.MAX_VALUE);
+    }
+
+    @Override
+    public void to(Handler handler) {
+      handler.faultFound(this);
+    }
+  }
+
+  /**
+   * The replica has learned of the decision to skip a command.
+   *
+   * @param addedUpTo the last instance that was passed to the machines
+   * @param storedUpTo the last instance that the machines had stored before the start
+   */
+  record SkipLearned(Skip skip, long addedUpTo, long storedUpTo) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.skipLearned(this);
+    }
+  }
+
+  /** A checkpoint of another node is durable on this node. */
+  record StateReceived(long instance) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stateReceived(instance);
+    }
+  }
+
+  /** A checkpoint has replaced the executed state of the core, and the machines must load it. */
+  record Installed(long instance) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.installed(instance);
+    }
+  }
+
+  /**
+   * An offered checkpoint fits on the disk only in place of the present state.
+   *
+   * @param fullMembers the full members according to that checkpoint
+   */
+  record RoomLacked(long bytes, List<Integer> fullMembers) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.roomLacked(this);
+    }
+  }
+
+  /** The node needs disk space, which a newer checkpoint of another node may free. */
+  record SpaceNeeded() implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.spaceNeeded();
+    }
+  }
+
+  /** The replica has new machines, which have not been called. */
+  record MachinesCreated() implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.machinesCreated();
+    }
+  }
+
+  /** New machines could not be created. */
+  record CreationFailed(String reason) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.creationFailed(reason);
+    }
+  }
+
+  /** A timer has expired. */
+  record Tick(long ticket) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.tick(ticket);
+    }
+  }
+
+  /** A survey has ended. */
+  record Surveyed(long ticket, Survey survey) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.surveyed(this);
+    }
+  }
+
+  /** A step of a rebuild is complete. */
+  record StepDone(long ticket) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stepDone(ticket);
+    }
+  }
+
+  /** A step of a rebuild has failed. */
+  record StepFailed(long ticket, String reason) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stepFailed(this);
+    }
+  }
+
+  /** The machines cannot start, because the replica has no usable checkpoint. */
+  record StateUnusable(long ticket, Fault fault) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stateUnusable(this);
+    }
+  }
+
+  /** Has one method for each kind of event. */
+  interface Handler {
+    void started();
+
+    void votingChanged(VotingChanged event);
+
+    void machineFailed(MachineFailure failure);
+
+    void applyFailed(String reason);
+
+    void faultFound(FaultFound event);
+
+    void skipLearned(SkipLearned event);
+
+    void stateReceived(long instance);
+
+    void installed(long instance);
+
+    void roomLacked(RoomLacked event);
+
+    void spaceNeeded();
+
+    void machinesCreated();
+
+    void creationFailed(String reason);
+
+    void tick(long ticket);
+
+    void surveyed(Surveyed event);
+
+    void stepDone(long ticket);
+
+    void stepFailed(StepFailed event);
+
+    void stateUnusable(StateUnusable event);
+  }
+}

@@ -1,0 +1,60 @@
+package io.github.skywalker.paxos.life;
+
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.machine.MachineFailure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable snapshot of a {@link Life}.
+ *
+ * @param hasStarted whether the replica was started; it can wait or rebuild before that
+ * @param reason why the replica is not serving; null while it is opening or serving
+ * @param stopReason why the machines are not called; null while they are. It outlasts the end.
+ * @param failure the call of a machine that has failed, until the replica has another state
+ * @param failedAt the time of that failure
+ * @param failsOnMajority whether a majority of the members waits at the same instance
+ * @param needsMachines whether a rebuild waits for new machines
+ * @param needsRestart whether only a restart of the node lets the replica serve again
+ * @param wantedInstance the least instance of a checkpoint that the replica would take in place of
+ *     its state; 0 if it wants none
+ * @param mayDelete whether the replica is about to delete its state. Rule H5.
+ * @param hasTold whether the listeners know that the replica serves nothing
+ * @param warning describes a fault that cannot be repaired, with which the replica continues
+ */
+public record LifeView(
+    State state,
+    boolean hasStarted,
+    @Nullable String reason,
+    @Nullable String stopReason,
+    @Nullable MachineFailure failure,
+    long failedAt,
+    boolean failsOnMajority,
+    boolean needsMachines,
+    boolean needsRestart,
+    long wantedInstance,
+    boolean mayDelete,
+    boolean hasTold,
+    @Nullable String warning) {
+
+  /** Returns whether the replica refuses all requests. Its released phase is then HALTED. */
+  public boolean isStopped() {
+    return state == State.WAITING || state == State.REBUILDING || state == State.ENDED;
+  }
+
+  /** Returns whether the replica takes requests. An opening one lets them wait. */
+  public boolean isActive() {
+    return state == State.SERVING || state == State.OPENING;
+  }
+
+  public boolean isWaiting() {
+    return state == State.WAITING;
+  }
+
+  public boolean isRebuilding() {
+    return state == State.REBUILDING;
+  }
+
+  public boolean hasEnded() {
+    return state == State.ENDED;
+  }
+}

@@ -1,0 +1,278 @@
+package io.github.skywalker.paxos.life;
+
+import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.util.Invariant;
+import java.util.List;
+
+/**
+ * The one remedy for a fault of the state: the replica gets an intact state, and starts its
+ * machines from it. Faults and results change the facts, and {@link #advance} derives the next step
+ * from these. So a further fault can arrive at any step. Rules H3 to H6.
+ */
+final class Rebuild {
+
+  /** The requests to one node before the next one is asked. Each may write a checkpoint. */
+  private static final int REQUESTS_PER_NODE = 8;
+
+  /** The steps, in their usual order. Each is left out if it is unnecessary. */
+  enum Step {
+    /** The replica is not started yet. */
+    DEFERRED,
+    PRESERVING,
+    STORING,
+    DELETING,
+    FETCHING,
+    ADOPTING,
+    AWAITING_MACHINES,
+    STARTING,
+    LOADING,
+    COMPLETE
+  }
+
+  private enum Machines {
+    /** They have stopped between two values, and can load a checkpoint. */
+    STOPPED,
+    /** They have thrown, or have passed a skipped command, and are never called again. */
+    SPOILED,
+    NEW
+  }
+
+  private final Setup setup;
+  private final Output out;
+  private Fault fault;
+  private Step step = Step.DEFERRED;
+  private long ticket = Output.NO_TICKET;
+  private Machines machines = Machines.STOPPED;
+
+  /* The work that is left. */
+  private boolean mustPreserve;
+  private boolean mustKeepSuspect;
+  private boolean mustMarkMachines;
+  private String unstoredMark = "";
+  private boolean mustDelete;
+  private boolean mustFetch;
+
+  /** Whether the checkpoints of this replica are unusable. */
+  private boolean isMarked;
+
+  private boolean hasAdopted;
+
+  /** See {@link LifeView#wantedInstance}. */
+  private long wanted;
+
+  private int requests;
+
+  Rebuild(Setup setup, Output out, Fault first) {
+    this.setup = setup;
+    this.out = out;
+    this.fault = first;
+    this.mustPreserve = first.cause() == RepairCause.DIFFERENT_STATE && !first.sources().isEmpty();
+    this.mustKeepSuspect = first.isDefect();
+  }
+
+  /** Returns the newest fault. */
+  Fault fault() {
+    return fault;
+  }
+
+  Step step() {
+    return step;
+  }
+
+  long wanted() {
+    return wanted;
+  }
+
+  /** Whether the replica has a state of another node now. */
+  boolean hasAdopted() {
+    return hasAdopted;
+  }
+
+  /** Whether an answer belongs to the present step. */
+  boolean awaits(long answered) {
+    return answered == ticket && ticket != Output.NO_TICKET;
+  }
+
+  /** Whether the checkpoints are known to be unusable, and no other one has arrived yet. */
+  boolean isMarked() {
+    return isMarked;
+  }
+
+  /* Facts. Each change is followed by advance(). */
+
+  /** Adds a fault, also the first one. */
+  void add(Fault found) {
+    mustPreserve &= found.equals(fault) && step == Step.DEFERRED;
+    fault = found;
+    if (!found.mark().isEmpty() && setup.hasCheckpoints()) {
+      unstoredMark = found.mark();
+      isMarked = true;
+    }
+    // A skipped command may be the one that has thrown, so no other node need have a state.
+    mustFetch = isMarked || (found.cause() == RepairCause.FAILED_MACHINE && setup.hasCheckpoints());
+    if (step == Step.LOADING) {
+      machines = Machines.STOPPED;
+    }
+    if (!mustPreserve) {
+      out.add(new LifeEffect.StopMachines());
+    }
+  }
+
+  /** Notes that the present state must be deleted before the new one arrives. */
+  void deleteFirst() {
+    mustDelete = true;
+  }
+
+  /** Notes that the machines must never be called again. */
+  void spoil() {
+    machines = machines == Machines.NEW && step != Step.LOADING ? Machines.NEW : Machines.SPOILED;
+  }
+
+  /** Notes that the files of the machines may contain a skipped command. Rule K4. */
+  void spoilFiles() {
+    spoil();
+    mustMarkMachines = true;
+  }
+
+  /** Notes that the newest checkpoint is an intact state of another node. */
+  void adopted() {
+    mustKeepSuspect = false;
+    mustFetch = false;
+    isMarked = false;
+    hasAdopted = true;
+  }
+
+  void machinesCreated() {
+    machines = Machines.NEW;
+  }
+
+  /* Steps. */
+
+  /** Returns the effect that writes all marks that may be missing on the disk, and some skips. */
+  LifeEffect.Store store(long answer, Skips skips) {
+    return new LifeEffect.Store(
+        answer, mustMarkMachines, unstoredMark, mustKeepSuspect && awaits(answer), skips);
+  }
+
+  /** Begins the next step, and abandons the present one. */
+  void advance(Skips skips, Situation now) {
+    ticket = out.newTicket();
+    wanted = 0;
+    boolean needsMachines =
+        machines == Machines.SPOILED
+            || (machines == Machines.STOPPED && setup.origin() == Setup.Origin.TYPE);
+    if (mustPreserve) {
+      begin(Step.PRESERVING, new LifeEffect.Preserve(ticket));
+    } else if (mustKeepSuspect || mustMarkMachines || !unstoredMark.isEmpty()) {
+      begin(Step.STORING, store(ticket, skips));
+    } else if (mustDelete && !needsMachines) {
+      Invariant.check(isMarked, "A state is deleted, and its checkpoints are not marked");
+      begin(Step.DELETING, new LifeEffect.DeleteState(ticket, machines != Machines.NEW));
+    } else if (mustFetch && !mustDelete) {
+      step = Step.FETCHING;
+      want(skips, now);
+    } else if (needsMachines) {
+      step = Step.AWAITING_MACHINES;
+    } else {
+      Invariant.check(!isMarked, "Machines start from a checkpoint that is marked as unusable");
+      begin(Step.STARTING, new LifeEffect.StartMachines(ticket));
+    }
+  }
+
+  private void begin(Step next, LifeEffect effect) {
+    step = next;
+    out.add(effect);
+  }
+
+  /** The new state contains all values that this replica has executed, so reads never go back. */
+  private void want(Skips skips, Situation now) {
+    wanted = Math.max(1, Math.max(now.chosenUpTo(), now.heldUpTo()));
+    for (Skip skip : skips.all()) {
+      wanted = Math.max(wanted, skip.decidedAt()); // Rule K5.
+    }
+    requests = 0;
+  }
+
+  /**
+   * Asks for a newer checkpoint while the replica waits for a restart. It takes none itself, so its
+   * log could otherwise never be cleaned.
+   */
+  void refresh(Skips skips, Situation now) {
+    if (step == Step.AWAITING_MACHINES
+        && !mustDelete
+        && wanted == 0
+        && now.chosenUpTo() > now.newestCheckpoint()) {
+      want(skips, now);
+    }
+  }
+
+  /** Asks one of the replicas that hold an intact state. */
+  void ask(Survey survey, Situation now) {
+    List<Integer> sources =
+        survey.nodes(answer -> answer.holds(wanted)).stream()
+            .filter(node -> fault.sources().isEmpty() || fault.sources().contains(node))
+            .toList();
+    if (wanted > 0 && !sources.isEmpty() && !now.isArriving()) {
+      int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
+      out.add(new LifeEffect.AskForState(node, wanted));
+    }
+  }
+
+  /** Notes a checkpoint of another node. */
+  void received(long instance, Skips skips, Situation now) {
+    if (wanted > 0 && instance >= wanted) {
+      ticket = out.newTicket();
+      wanted = 0;
+      begin(Step.ADOPTING, new LifeEffect.Adopt(ticket, instance));
+    } else if (step == Step.STARTING) {
+      advance(skips, now); // The start may have found an older checkpoint.
+    }
+  }
+
+  /** Notes that the present step is complete. */
+  void done(Skips skips, Situation now) {
+    switch (step) {
+      case PRESERVING -> {
+        mustPreserve = false;
+        out.add(new LifeEffect.StopMachines());
+      }
+      case STORING -> {
+        mustKeepSuspect = false;
+        mustMarkMachines = false;
+        unstoredMark = "";
+      }
+      case DELETING -> mustDelete = false;
+      case ADOPTING -> adopted();
+      case STARTING -> {
+        step = Step.LOADING;
+        return;
+      }
+      case LOADING -> {
+        step = Step.COMPLETE;
+        return;
+      }
+      case DEFERRED, FETCHING, AWAITING_MACHINES, COMPLETE ->
+          throw new Invariant.Breach("A rebuild has an answer in the step " + step);
+    }
+    advance(skips, now);
+  }
+
+  /** Describes the fault and the progress, for reports. */
+  String describe() {
+    return fault.detail()
+        + switch (step) {
+          case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING ->
+              mustFetch
+                  ? ". The machines wait for a checkpoint of another member"
+                  : ". The machines have stopped";
+          case AWAITING_MACHINES ->
+              ". Group "
+                  + setup.group()
+                  + " needs new machines on this node. A managed group gets them by itself. For a"
+                  + " static group, restart the node";
+          case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";
+        };
+  }
+}

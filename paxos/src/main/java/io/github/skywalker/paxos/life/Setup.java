@@ -1,0 +1,27 @@
+package io.github.skywalker.paxos.life;
+
+/**
+ * The properties of a replica that never change.
+ *
+ * @param hasCheckpoints whether all machines support checkpoints, so that a state can be fetched
+ * @param canDiscard whether the present machines can delete the state that they have stored
+ * @param retryNanos the first pause between two surveys
+ */
+public record Setup(
+    int group,
+    int node,
+    Origin origin,
+    boolean hasCheckpoints,
+    boolean canDiscard,
+    long retryNanos) {
+
+  /** The source of the machines. */
+  public enum Origin {
+    /** A {@code GroupType}, which can create new ones at any time. */
+    TYPE,
+    /** The program. Only a restart of the node brings new ones. */
+    PROGRAM,
+    /** The library, for the catalog. A node cannot work without it, so a failure ends it. */
+    LIBRARY
+  }
+}

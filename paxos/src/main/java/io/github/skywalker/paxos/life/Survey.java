@@ -1,0 +1,72 @@
+package io.github.skywalker.paxos.life;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+
+/**
+ * The answers of the other running replicas to the question how far their machines have come.
+ *
+ * @param answers by node id
+ */
+public record Survey(SortedMap<Integer, Answer> answers) {
+
+  /** The state of the machines of a replica. */
+  public enum Machines {
+    RUNNING,
+    /** One has thrown an exception. */
+    FAILED,
+    /** Their state is being replaced, so their instance means nothing. */
+    OUTDATED,
+    ENDED
+  }
+
+  /**
+   * The answer of one replica.
+   *
+   * @param failedAt the instance at which a machine has failed; 0 if none has
+   * @param mayDelete whether the replica is about to delete its state. Rule H5.
+   */
+  public record Answer(
+      Machines machines, long appliedUpTo, long chosenUpTo, long failedAt, boolean mayDelete) {
+
+    /** Returns whether the replica has executed an instance. */
+    public boolean hasExecuted(long instance) {
+      return machines != Machines.OUTDATED && appliedUpTo >= instance;
+    }
+
+    /** Returns whether the replica has an intact state that contains an instance. */
+    boolean holds(long instance) {
+      return machines == Machines.RUNNING && appliedUpTo >= instance;
+    }
+  }
+
+  /** Returns the nodes whose answers match, in ascending order. */
+  List<Integer> nodes(Predicate<Answer> matches) {
+    return answers.entrySet().stream()
+        .filter(each -> matches.test(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns whether any replica has executed an instance. */
+  public boolean hasExecuted(long instance) {
+    return !nodes(answer -> answer.hasExecuted(instance)).isEmpty();
+  }
+
+  /**
+   * Returns whether a majority of the full members has failed at the instance, as this node has.
+   */
+  public boolean hasMajorityFailed(long instance, int self, Collection<Integer> fullMembers) {
+    List<Integer> failed = nodes(answer -> answer.failedAt == instance);
+    return 2 * fullMembers.stream().filter(node -> node == self || failed.contains(node)).count()
+        > fullMembers.size();
+  }
+
+  /** Returns whether each of some nodes holds the state of an instance, and will keep it. */
+  boolean allKeep(long instance, Collection<Integer> nodes) {
+    return nodes(answer -> answer.holds(instance) && !answer.mayDelete).containsAll(nodes);
+  }
+}

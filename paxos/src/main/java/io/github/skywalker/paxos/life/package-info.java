@@ -1,0 +1,17 @@
+/**
+ * The life of one replica, as a pure state machine. {@link io.github.skywalker.paxos.life.Life}
+ * takes a {@link io.github.skywalker.paxos.life.LifeEvent}, and returns the {@link
+ * io.github.skywalker.paxos.life.LifeEffect}s that its group must carry out. Health, reports,
+ * heartbeats and the replacement of replicas read its {@link
+ * io.github.skywalker.paxos.life.LifeView}.
+ *
+ * <p>Each local fault of the state has the same remedy, a {@link
+ * io.github.skywalker.paxos.life.Rebuild}: the replica keeps its votes, gets an intact state, and
+ * continues. Section H of {@code PROTOCOL.md} has the rules.
+ *
+ * <p>Internal: programs use {@code api} and {@code PaxosNode}.
+ */
+@NullMarked
+package io.github.skywalker.paxos.life;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package io.github.skywalker.paxos.managed.messages;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.proto.MessageAnswer;
+import io.github.skywalker.proto.MessageCall;
+import io.github.skywalker.proto.MessageImage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/**
+ * Calls the {@link MessageReceiver} of a group, wherever that group is. Each call is repeated until
+ * its timeout, and its future fails with a {@code NodeException}. Thread: any.
+ *
+ * @param routers returns the router for a group
+ */
+public record MessageCalls(IntFunction<RequestRouter<Integer>> routers, Duration timeout) {
+
+  /** Delivers messages, and returns the results of the first ones. */
+  CompletableFuture<MessageAnswer> deliver(int group, MessageCall.Delivery.Builder delivery) {
+    return call(group, MessageCall.newBuilder().setDeliver(delivery));
+  }
+
+  /** Returns both tables of a group, without commands and outputs. */
+  CompletableFuture<MessageImage> tables(int group) {
+    return call(group, MessageCall.newBuilder().setTables(true))
+        .thenApply(MessageAnswer::getTables);
+  }
+
+  private CompletableFuture<MessageAnswer> call(int group, MessageCall.Builder call) {
+    return routers
+        .apply(group)
+        .callReceiver(GroupKey.of(group), call.build().toByteArray(), timeout)
+        .thenApply(MessageCalls::parse);
+  }
+
+  private static MessageAnswer parse(byte[] bytes) {
+    try {
+      return MessageAnswer.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalStateException("The answer of a node cannot be read", malformed);
+    }
+  }
+}

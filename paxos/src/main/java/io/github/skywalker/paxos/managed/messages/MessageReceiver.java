@@ -1,0 +1,93 @@
+package io.github.skywalker.paxos.managed.messages;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.MachineFeed;
+import io.github.skywalker.machine.feed.HeldMessages;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageAnswer;
+import io.github.skywalker.proto.MessageCall;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes the messages of other groups at a replica of their target. The futures are completed like
+ * library callbacks. Rule O6. Thread: any.
+ */
+public record MessageReceiver(Group group) {
+
+  /** The most bytes of the results of one delivery. The sender asks again for the others. */
+  static final int MAX_RESULT_BYTES = 256 << 10;
+
+  /** Executes the messages that are new, and returns the results of the first ones. */
+  public CompletableFuture<MessageAnswer> deliver(MessageCall.Delivery delivery) {
+    MachineFeed machine = group.applier().machineFeed();
+    boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
+    if (hasFeed && !machine.isActiveIn(group.view().versions())) {
+      return CompletableFuture.failedFuture(GroupCalls.notActive(group));
+    }
+    MessageAnswer known;
+    try {
+      known = resultsOf(delivery);
+    } catch (NodeException unreadable) {
+      return CompletableFuture.failedFuture(unreadable);
+    }
+    if (known.getResultsCount() > 0) {
+      return CompletableFuture.completedFuture(known);
+    }
+
+    FeedStep.Deliver.Builder next =
+        FeedStep.Deliver.newBuilder()
+            .setName(delivery.getName())
+            .setAnswered(delivery.getAnswered());
+    List<FeedStep> steps = new ArrayList<>();
+    for (ByteString command : delivery.getCommandsList()) {
+      next.setNumber(delivery.getAnswered().getUpTo() + steps.size() + 1)
+          .setCommand(hasFeed ? command : ByteString.EMPTY);
+      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+    }
+    if (steps.isEmpty()) {
+      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+    }
+    return GroupCalls.propose(group, machine.machineId(), steps)
+        .thenApply(executed -> resultsOf(delivery));
+  }
+
+  private MessageAnswer resultsOf(MessageCall.Delivery delivery) {
+    try {
+      return MessageAnswer.newBuilder()
+          .addAllResults(
+              group
+                  .applier()
+                  .feed()
+                  .received()
+                  .resultsAfter(
+                      delivery.getAnswered(), delivery.getCommandsCount(), MAX_RESULT_BYTES))
+          .build();
+    } catch (IOException unreadable) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "the output of a message cannot be read: " + unreadable.getMessage());
+    }
+  }
+
+  /** Returns the tables of the sent and the received messages, without commands and outputs. */
+  public CompletableFuture<MessageAnswer> tables() {
+    return group.reads().libraryRead(ReadConsistency.LINEARIZABLE, this::readTables);
+  }
+
+  private MessageAnswer readTables() {
+    try (HeldMessages messages = group.applier().feed().messages()) {
+      return MessageAnswer.newBuilder().setTables(messages.outline()).build();
+    } catch (IOException unreadable) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "a message cannot be read: " + unreadable.getMessage());
+    }
+  }
+}

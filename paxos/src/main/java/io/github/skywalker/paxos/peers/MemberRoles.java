@@ -1,0 +1,46 @@
+package io.github.skywalker.paxos.peers;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * A membership, divided into full members and witnesses. A member whose role is not known yet
+ * counts as a full one. Rule W1.
+ *
+ * @param full the ids of the members that have machines, in ascending order
+ * @param witnesses the ids of the other members, in ascending order
+ */
+public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
+
+  /** Divides a membership. */
+  public static MemberRoles of(Membership membership, IntPredicate isWitness) {
+    return of(membership.members().stream().map(Member::nodeId).toList(), isWitness);
+  }
+
+  /** Divides the members with these ids. */
+  public static MemberRoles of(List<Integer> members, IntPredicate isWitness) {
+    return new MemberRoles(
+        members.stream().filter(node -> !isWitness.test(node)).sorted().toList(),
+        members.stream().filter(isWitness::test).sorted().toList());
+  }
+
+  public boolean hasWitness() {
+    return !witnesses.isEmpty();
+  }
+
+  /** Returns whether a node is a member with machines. */
+  public boolean isFull(int node) {
+    return full.contains(node);
+  }
+
+  /** Returns the full members that can hold the state for a node. */
+  public List<Integer> fullExcept(int node) {
+    return full.stream().filter(member -> member != node).toList();
+  }
+
+  public int size() {
+    return full.size() + witnesses.size();
+  }
+}

@@ -1,0 +1,91 @@
+package io.github.skywalker.storage.checkpoint;
+
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last checkpoint of a state that a repair has replaced, in the directory {@code suspect} of
+ * its group. The node never reads it: it is kept for an operator, until the next repair or until
+ * the disk is short of space. Its files are hard links, and are not synced. Rule H4.
+ *
+ * <p>Thread: as for {@link GroupCheckpoints}.
+ */
+public final class SuspectState {
+
+  static final String DIRECTORY = "suspect";
+
+  private static final Logger log = LoggerFactory.getLogger(SuspectState.class);
+
+  private final GroupCheckpoints checkpoints;
+  private final Disk disk;
+  private final Path directory;
+  private volatile boolean exists;
+
+  SuspectState(GroupCheckpoints checkpoints, Disk disk, Path groupDirectory) {
+    this.checkpoints = checkpoints;
+    this.disk = disk;
+    this.directory = groupDirectory.resolve(DIRECTORY);
+  }
+
+  void setExists(boolean isThere) {
+    exists = isThere;
+  }
+
+  /** Returns whether this node has written the directory. An operator may have deleted it. */
+  public boolean exists() {
+    return exists;
+  }
+
+  /** Replaces the directory by the newest checkpoint. A failure does not stop the repair. */
+  public void keepNewest() {
+    long instance = checkpoints.newest();
+    if (instance == 0) {
+      return;
+    }
+    try {
+      delete();
+      exists = true;
+      if (linkTree(checkpoints.directoryOf(instance), directory)) {
+        log.warn(
+            "Group {}: the checkpoint of instance {} is kept in {}. Inspect it, and then delete"
+                + " it.",
+            checkpoints.group(),
+            instance,
+            directory);
+        return;
+      }
+      delete();
+      log.warn(
+          "Group {}: its state is not kept, because the disk has no hard links.",
+          checkpoints.group());
+    } catch (IOException failed) {
+      log.warn("Group {}: its state cannot be kept in {}.", checkpoints.group(), directory, failed);
+    }
+  }
+
+  private boolean linkTree(Path from, Path to) throws IOException {
+    disk.createDirectories(to);
+    for (String name : disk.list(from)) {
+      boolean isLinked =
+          disk.kind(from.resolve(name)) == Disk.Kind.DIRECTORY
+              ? linkTree(from.resolve(name), to.resolve(name))
+              : disk.link(from.resolve(name), to.resolve(name));
+      if (!isLinked) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Deletes the directory, if it exists. */
+  public void delete() throws IOException {
+    if (disk.kind(directory) != Disk.Kind.NOTHING) {
+      DurableFiles.deleteTree(disk, directory);
+    }
+    exists = false;
+  }
+}
