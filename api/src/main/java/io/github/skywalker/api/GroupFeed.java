@@ -48,6 +48,6 @@ public interface GroupFeed extends Feed {
    * subscriber without a name that still needs deleted events falls behind.
    */
   default CompletableFuture<Void> trim(FeedPosition upTo) {
-    throw new UnsupportedOperationException("This feed cannot be trimmed");
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("trim"));
   }
 }

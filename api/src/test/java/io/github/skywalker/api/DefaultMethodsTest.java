@@ -57,6 +57,7 @@ final class DefaultMethodsTest {
             control.readCheckpoint(0, 1, 0, 0, 1),
             catalog.preferZone("a", Optional.empty()),
             catalog.moveReplica("a", 1, 2),
+            older(GroupFeed.class).trim(FeedPosition.START),
             catalog.lostMessages(),
             catalog.holdMessages(1, Duration.ZERO))) {
       assertInstanceOf(

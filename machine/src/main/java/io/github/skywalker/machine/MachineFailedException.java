@@ -1,6 +1,9 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -29,6 +32,17 @@ final class MachineFailedException extends StateMachines.ExecutionFailedExceptio
 
   /** Returns the failure, with its commands from the value. */
   MachineFailure failure(List<Entry> entries, List<Verdict> verdicts) {
-    return failure.at(suspects, Commands.of(entries, verdicts));
+    Commands all = Commands.of(entries, verdicts);
+    List<Command> found = new ArrayList<>();
+    int number = 0;
+    int counted = 0;
+    for (int index : suspects) {
+      number += Collections.frequency(all.verdicts().subList(counted, index + 1), Verdict.EXECUTE);
+      counted = index + 1;
+      Entry entry = all.entries().get(index);
+      Entry plain = entry.machine() == Entry.FEED ? FeedEntries.describe(entry) : entry;
+      found.add(new Command(number, entry.node(), plain.payload()));
+    }
+    return failure.at(found);
   }
 }

@@ -1,9 +1,6 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.FailedCommand.Command;
-import io.github.skywalker.machine.BuiltInState.Verdict;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -67,18 +64,8 @@ public record MachineFailure(
     return escaped.toString();
   }
 
-  /** Returns this failure with the commands at some indexes, in ascending order. */
-  MachineFailure at(List<Integer> indexes, Commands all) {
-    List<Command> found = new ArrayList<>();
-    int number = 0;
-    int counted = 0;
-    for (int index : indexes) {
-      number += Collections.frequency(all.verdicts().subList(counted, index + 1), Verdict.EXECUTE);
-      counted = index + 1;
-      Entry entry = all.entries().get(index);
-      Entry plain = entry.machine() == Entry.FEED ? FeedEntries.describe(entry) : entry;
-      found.add(new Command(number, entry.node(), plain.payload()));
-    }
+  /** Returns this failure with the commands that may have caused it. */
+  MachineFailure at(List<Command> found) {
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));
   }
 

@@ -99,7 +99,7 @@ public final class HookedWorld implements World {
   public volatile Faults faults = (operation, file) -> null;
 
   /** Returns whether a message that is being sent is lost. */
-  volatile Predicate<Envelope> loses = message -> false;
+  public volatile Predicate<Envelope> loses = message -> false;
 
   /** Replaces each message that is being sent. */
   volatile UnaryOperator<Envelope> alters = message -> message;

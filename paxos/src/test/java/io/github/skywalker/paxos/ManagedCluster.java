@@ -78,7 +78,7 @@ public final class ManagedCluster implements AutoCloseable {
   private final Map<Integer, Integer> disks = new HashMap<>();
 
   /** The surroundings of the places whose nodes the test observes. */
-  final Map<Integer, HookedWorld> worlds = new HashMap<>();
+  public final Map<Integer, HookedWorld> worlds = new HashMap<>();
 
   /** The places whose nodes start as witnesses. */
   public Set<Integer> witnesses = Set.of();

@@ -2,8 +2,12 @@ package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.FailedCommandTest.fragile;
 import static io.github.skywalker.paxos.FailedCommandTest.skip;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.paxos.TestCluster.Recorder;
 import io.github.skywalker.util.Await;
 import java.nio.file.Files;
@@ -58,7 +62,11 @@ class SkipWhileLoadingTest {
       }
       Await.seconds(30).until(() -> loading.executed.contains("bad"));
       cluster.stop(3);
-      awaitReason(cluster.start(3, loading.stored()), "Delete the files of the machines");
+      Recorder restarted = loading.stored();
+      Node repaired = cluster.start(3, restarted);
+      Await.seconds(30).until(() -> repaired.report(0).state() == State.SERVING);
+      assertEquals(1, repaired.statistics().repairs().begun().get(RepairCause.SKIPPED_COMMAND));
+      assertFalse(restarted.executed.contains("bad"), restarted.executed::toString);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import static io.github.skywalker.api.RepairCause.DIFFERENT_STATE;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,11 +9,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -97,12 +100,15 @@ final class StateComparisonTest {
   }
 
   @Test
-  void aMachineThatIsNotDeterministicIsReported() throws Exception {
+  void aMachineThatIsNotDeterministicIsReportedAndRepaired() throws Exception {
     try (TestCluster cluster = cluster()) {
-      start(cluster, 1, new SecondMachine());
+      SecondMachine first = new SecondMachine();
+      SecondMachine differing = new SecondMachine(" on node 3");
+      start(cluster, 1, first);
       start(cluster, 2, new SecondMachine());
-      start(cluster, 3, new SecondMachine(" at " + TestBed.current().clock().nanos()));
-      propose(cluster, 20);
+      start(cluster, 3, differing);
+      cluster.awaitFinalized();
+      propose(cluster, 10);
 
       await(() -> observed.contains(Set.of(3)));
 
@@ -112,10 +118,12 @@ final class StateComparisonTest {
                   line ->
                       line.startsWith("ERROR The state of machine 1002 differs")
                           && line.contains("group 0 after instance ")
-                          && line.contains("nodes [3] differ from them")
-                          && line.contains("skywalker replace-member")),
+                          && line.contains("nodes [3] differ from them")),
           lines::toString);
-      propose(cluster, 1); // The group continues.
+      await(() -> cluster.node(3).statistics().repairs().begun().get(DIFFERENT_STATE) == 1);
+      await(() -> cluster.node(3).report(0).state() == GroupReport.State.SERVING);
+      await(() -> differing.executed.equals(first.executed));
+      assertTrue(Files.exists(cluster.dataDirectory(3).resolve("groups/0/suspect/manifest")));
     }
   }
 

@@ -130,9 +130,9 @@ public final class CheckpointSpace {
     return Math.max(0, kept.newestBytes() - kept.copiedBytes());
   }
 
-  /** Returns the part of {@link #linkedBytes} that consists of events. */
+  /** Returns the size of the events in the newest checkpoint. */
   public long eventBytes() {
-    return Math.min(linkedBytes(), kept.eventBytes());
+    return kept.eventBytes();
   }
 
   /** Returns whether a replaced state is kept for an inspection. */

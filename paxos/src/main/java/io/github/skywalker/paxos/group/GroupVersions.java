@@ -12,6 +12,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.SupportedVersions;
 import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.VersionReport;
 import io.github.skywalker.paxos.runtime.NoMachine;
@@ -127,8 +128,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   private Nodes nodes(GroupView view) {
     Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>());
-    view.membership().members().forEach(member -> nodes.absent.add(member.nodeId()));
-    nodes.absent.removeIf(peers::isWitness);
+    nodes.absent.addAll(MemberRoles.of(view.membership(), peers::isWitness).full());
     nodes.supported.put(self, supported);
     if (view.participation() == Participation.VOTES) {
       nodes.absent.remove(self);

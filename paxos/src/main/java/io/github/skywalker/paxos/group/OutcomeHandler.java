@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ final class OutcomeHandler implements Outcome.Handler {
   /** Whether this node was a member after the last change. */
   private boolean isMember;
 
+  /** The last instance that was decided or installed; 0 before the first one. */
+  private long passedUpTo;
+
   OutcomeHandler(
       GroupContext context,
       GroupChanges changes,
@@ -92,6 +96,12 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   @NotInlined
   public void decided(Outcome.Decided outcome) {
+    Invariant.check(
+        passedUpTo == 0 || outcome.instance() == passedUpTo + 1,
+        "Instance %d is passed to the machines after instance %d",
+        outcome.instance(),
+        passedUpTo);
+    passedUpTo = outcome.instance();
     Value value = outcome.value();
     if (group.isWitness()) { // Rule W2.
       applier.add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
@@ -117,6 +127,12 @@ final class OutcomeHandler implements Outcome.Handler {
 
   @Override
   public void installed(Outcome.Installed outcome) {
+    Invariant.check(
+        outcome.instance() >= passedUpTo,
+        "The checkpoint %d is installed after instance %d",
+        outcome.instance(),
+        passedUpTo);
+    passedUpTo = outcome.instance();
     group.life().step(new LifeEvent.Installed(outcome.instance()));
     Objects.requireNonNull(
             checkpoints, "A checkpoint was installed in a group that is kept in memory only")

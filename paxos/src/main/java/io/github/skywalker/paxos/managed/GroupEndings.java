@@ -98,7 +98,7 @@ final class GroupEndings {
   }
 
   private boolean hasWitnessButNoLeader(CatalogGroup row) {
-    return row.getMembersList().stream().anyMatch(view::isWitness) && view.leader(row) == 0;
+    return view.rolesOf(row).hasWitness() && view.leader(row) == 0;
   }
 
   private boolean canContinue(CatalogGroup row, Sightings seen) {
@@ -185,9 +185,7 @@ final class GroupEndings {
               + "\". Start or repair one of the nodes "
               + view.catalog().fullMembers(row)
               + ", or delete the group"
-              + (row.getMembersList().stream().anyMatch(view::isWitness)
-                  ? ". A witness has no state to recover"
-                  : ""));
+              + (view.rolesOf(row).hasWitness() ? ". A witness has no state to recover" : ""));
     }
     RecoverGroup.Builder recovery =
         RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());

@@ -42,7 +42,7 @@ public final class HealthCheck {
   /** The kinds of problems. */
   public enum Kind {
     /** The replica waits at a command, or needs a restart of the node. */
-    HALTED,
+    STOPPED,
 
     /** The replica replaces its state, and needs no operator. */
     REBUILDS,
@@ -188,14 +188,13 @@ public final class HealthCheck {
   }
 
   private PeerReplicas.Count others(ReadOnlyGroup group) {
-    return peerReplicas.count(
-        group.id(), group.membership().members().stream().map(Member::nodeId).toList());
+    return peerReplicas.count(group.id(), group.roles());
   }
 
   /** Whether the problem of a group leaves this node fit. */
   private boolean isExcused(ReadOnlyGroup group, Finding finding) {
     return switch (finding.kind()) {
-      case HALTED -> isBroken(group) || awaitsPeers(group);
+      case STOPPED -> isBroken(group) || awaitsPeers(group);
       case REBUILDS -> isBroken(group);
       case NO_MASTER -> others(group).blockGroup();
       case LAGS -> group.hangs() && isBroken(group);
@@ -219,14 +218,14 @@ public final class HealthCheck {
    */
   private boolean isStarting(ReadOnlyGroup group, Finding finding) {
     return hasBeenFit
-        && finding.kind() != Kind.HALTED
+        && finding.kind() != Kind.STOPPED
         && finding.kind() != Kind.REBUILDS
         && finding.kind() != Kind.DISPUTED
         && group.isNew();
   }
 
   /** Whether all groups have halted for good, as after a failure of the log. */
-  private boolean hasNodeHalted() {
+  private boolean hasNodeEnded() {
     return !groups.isEmpty() && groups.stream().allMatch(group -> group.life().hasEnded());
   }
 
@@ -271,7 +270,7 @@ public final class HealthCheck {
           ? new Finding(Kind.REFUSES, NO_GROUPS)
           : null;
     }
-    if (hasNodeHalted()) { // The catalog may be the only group, and is optional.
+    if (hasNodeEnded()) { // The catalog may be the only group, and is optional.
       return groups.stream()
           .filter(group -> group.id() == Catalog.GROUP)
           .findAny()
@@ -295,7 +294,7 @@ public final class HealthCheck {
     if (ofNode != null) {
       found.put(ofNode, new TreeSet<>(managed == null ? List.of() : List.of(Catalog.GROUP)));
     }
-    boolean isFit = ofNode == null && !hasNodeHalted();
+    boolean isFit = ofNode == null && !hasNodeEnded();
     // Before the open groups, so that a group that is opened meanwhile is in one of the two loops.
     for (Unopened each : unopened().toList()) {
       found.computeIfAbsent(each.finding(), none -> new TreeSet<>()).add(each.group());
@@ -323,7 +322,7 @@ public final class HealthCheck {
     // Read first: the groups that the start of a managed node opens or gives up are then complete.
     Finding ofNode = ofNode();
     Optional<Unopened> unopened = unopened().filter(Unopened::isOwnFault).findFirst();
-    boolean isStrict = managed == null || hasNodeHalted();
+    boolean isStrict = managed == null || hasNodeEnded();
     long now = clock.nanos();
     for (ReadOnlyGroup group : groups) {
       Finding finding = find(group, now);
@@ -332,7 +331,7 @@ public final class HealthCheck {
       }
       boolean mayBeBroken =
           !isStrict
-              && finding.kind() == Kind.HALTED
+              && finding.kind() == Kind.STOPPED
               && (!group.life().hasEnded() || others(group).working() == 0);
       return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
     }
@@ -350,7 +349,7 @@ public final class HealthCheck {
   private static Finding stopped(LifeView life) {
     return life.isRebuilding() && !life.needsRestart()
         ? new Finding(Kind.REBUILDS, "rebuilding on this node: " + life.reason())
-        : new Finding(Kind.HALTED, "halted on this node: " + life.reason());
+        : new Finding(Kind.STOPPED, "halted on this node: " + life.reason());
   }
 
   private @Nullable Finding examine(ReadOnlyGroup group, long now) {

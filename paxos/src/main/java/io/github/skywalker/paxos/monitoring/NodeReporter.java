@@ -136,7 +136,7 @@ public final class NodeReporter {
 
   private static ProblemKind kind(HealthCheck.Kind kind) {
     return switch (kind) {
-      case HALTED, REBUILDS -> ProblemKind.HALTED;
+      case STOPPED, REBUILDS -> ProblemKind.HALTED;
       case NO_MASTER -> ProblemKind.NO_MASTER;
       case REFUSES -> ProblemKind.REFUSES;
       case LAGS -> ProblemKind.LAGS;

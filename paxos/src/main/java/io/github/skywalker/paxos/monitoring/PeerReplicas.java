@@ -1,34 +1,33 @@
 package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
-import java.util.Collection;
 import java.util.List;
 
-/** Counts the replicas of a group that work or are broken on the other nodes. Thread: any. */
+/** Counts the replicas of a group that work or have stopped on the other nodes. Thread: any. */
 public final class PeerReplicas {
 
   /**
    * The replicas of a group on its other members. A member that is down, or has not opened the
-   * group yet, is neither working nor broken. Nor is a witness, which has no machines.
+   * group yet, is neither working nor stopped. Nor is a witness, which has no machines.
    *
    * @param members the number of all members
    * @param full the number of members that are no witnesses
    * @param working the replicas that are open and whose machines run
-   * @param broken the replicas that have halted, whose machines have stopped, or that cannot be
-   *     opened
+   * @param stopped the replicas that wait, are rebuilt, have ended or cannot be opened
    */
-  public record Count(int members, int full, int working, int broken) {
+  public record Count(int members, int full, int working, int stopped) {
 
-    /** Whether a broken replica on this node means that the group is broken everywhere. */
+    /** Whether a stopped replica on this node means that the group is broken. */
     public boolean shareFault() {
-      return working == 0 && 2 * (broken + 1) > full;
+      return working == 0 && 2 * (stopped + 1) > full;
     }
 
-    /** Whether the members without a broken replica are no majority, or only witnesses. */
+    /** Whether the members without a stopped replica are no majority, or only witnesses. */
     boolean blockGroup() {
-      return broken > 0 && (2 * broken >= members || broken == full);
+      return stopped > 0 && (2 * stopped >= members || stopped == full);
     }
   }
 
@@ -45,24 +44,24 @@ public final class PeerReplicas {
   }
 
   /** Counts the replicas of a group on its members, except this node. */
-  public Count count(int group, Collection<Integer> members) {
+  public Count count(int group, MemberRoles members) {
     long now = clock.nanos();
     int working = 0;
-    int broken = 0;
-    List<Integer> full = members.stream().filter(node -> !grants.isWitness(node)).toList();
+    int stopped = 0;
+    List<Integer> full = members.full();
     for (int node : full) {
       if (node == self || !grants.hears(node, now)) {
         continue;
       }
       PeerGroups.Hosted hosted = peers.find(node, group);
       if (hosted == null) {
-        broken += peers.cannotOpen(node, group) ? 1 : 0;
+        stopped += peers.cannotOpen(node, group) ? 1 : 0;
       } else if (hosted.participation() == Participation.ENDED || hosted.machinesStopped()) {
-        broken++;
+        stopped++;
       } else {
         working++;
       }
     }
-    return new Count(members.size(), full.size(), working, broken);
+    return new Count(members.size(), full.size(), working, stopped);
   }
 }

@@ -59,7 +59,7 @@ public final class ReadySignal {
     Finding problem = check.first();
     if (problem == null) {
       complete(null);
-    } else if (problem.kind() == Kind.HALTED) {
+    } else if (problem.kind() == Kind.STOPPED) {
       complete(new NodeException(Status.HALTED, "A group has " + problem.reason()));
     } else {
       loop.at(clock.nanos() + PERIOD_NANOS, this::look);

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
@@ -111,7 +112,7 @@ public final class ReplicaCheck {
 
   /** Returns a warning if a group with a witness has only one working full member. */
   private @Nullable String lastFullMember(ReadOnlyGroup group, long now) {
-    List<Integer> working = hasWitness(group) ? workingFullMembers(group, now) : List.of();
+    List<Integer> working = group.roles().hasWitness() ? workingFullMembers(group, now) : List.of();
     return working.size() != 1
         ? null
         : "node "
@@ -120,17 +121,9 @@ public final class ReplicaCheck {
             + " running, and start or add another full member";
   }
 
-  private boolean hasWitness(ReadOnlyGroup group) {
-    return group.membership().members().stream()
-        .anyMatch(member -> grants.isWitness(member.nodeId()));
-  }
-
   /** Returns the members that vote and are no witnesses, and whose machines run. */
   List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
-    return group.membership().members().stream()
-        .map(Member::nodeId)
-        .filter(node -> !grants.isWitness(node) && works(group, node, now))
-        .toList();
+    return group.roles().full().stream().filter(node -> works(group, node, now)).toList();
   }
 
   private boolean works(ReadOnlyGroup group, int node, long now) {
@@ -212,8 +205,9 @@ public final class ReplicaCheck {
       if (!view.membership().contains(self) || view.participation() == Participation.ENDED) {
         continue;
       }
+      MemberRoles roles = group.roles();
       String obstacle = withoutMajority(group, now);
-      if (obstacle == null && !grants.isWitness(self) && hasWitness(group)) {
+      if (obstacle == null && roles.isFull(self) && roles.hasWitness()) {
         List<Integer> others = successors(group, now);
         long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
         obstacle = withoutState(group, others, needed);
@@ -234,9 +228,7 @@ public final class ReplicaCheck {
    * stopped, theirs may have too, so that all can be restarted in turn.
    */
   private List<Integer> successors(ReadOnlyGroup group, long now) {
-    return group.membership().members().stream()
-        .map(Member::nodeId)
-        .filter(node -> node != self && !grants.isWitness(node))
+    return group.roles().fullExcept(self).stream()
         .filter(node -> whyNotCounted(group, node, now) == null)
         .filter(node -> works(group, node, now) || !hasRunningMachines(group))
         .toList();

@@ -9,8 +9,8 @@ import java.util.function.IntPredicate;
  * A membership, divided into full members and witnesses. A member whose role is not known yet
  * counts as a full one. Rule W1.
  *
- * @param full the ids of the members that have machines, in ascending order
- * @param witnesses the ids of the other members, in ascending order
+ * @param full the ids of the members that have machines, in the order of the membership
+ * @param witnesses the ids of the other members
  */
 public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
 
@@ -22,8 +22,8 @@ public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
   /** Divides the members with these ids. */
   public static MemberRoles of(List<Integer> members, IntPredicate isWitness) {
     return new MemberRoles(
-        members.stream().filter(node -> !isWitness.test(node)).sorted().toList(),
-        members.stream().filter(isWitness::test).sorted().toList());
+        members.stream().filter(node -> !isWitness.test(node)).toList(),
+        members.stream().filter(isWitness::test).toList());
   }
 
   public boolean hasWitness() {
@@ -38,6 +38,11 @@ public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
   /** Returns the full members that can hold the state for a node. */
   public List<Integer> fullExcept(int node) {
     return full.stream().filter(member -> member != node).toList();
+  }
+
+  /** Returns the roles of a membership that has only the full members. */
+  public MemberRoles withoutWitnesses() {
+    return new MemberRoles(full, List.of());
   }
 
   public int size() {

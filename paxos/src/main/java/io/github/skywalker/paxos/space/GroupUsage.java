@@ -20,7 +20,7 @@ public record GroupUsage(
    *
    * @param newest the instance of the newest one
    * @param linkedBytes the part of {@code newestBytes} that it shares with the machines or the feed
-   * @param eventBytes the part of {@code linkedBytes} that consists of events
+   * @param eventBytes the part of {@code newestBytes} that consists of events
    * @param roomBytes the space that the next one needs for its copies
    * @param oldBytes the size of the older ones that could be deleted
    * @param waitsForLog whether the running one waits until the log has written its values

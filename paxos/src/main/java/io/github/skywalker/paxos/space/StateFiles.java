@@ -44,7 +44,7 @@ record StateFiles(
     int groups = 0;
     for (GroupUsage each : all) {
       linked += each.checkpoints().linkedBytes();
-      events += each.checkpoints().eventBytes();
+      events += Math.min(each.checkpoints().linkedBytes(), each.checkpoints().eventBytes());
       stored += each.machines().storedBytes();
       unproven += each.machines().unprovenBytes();
       unapplied += each.machines().unappliedBytes();

@@ -288,7 +288,8 @@ public final class VolumePlan {
     }
 
     List<Order> orders = new ArrayList<>();
-    possible += giveWay(groups, isFull ? Long.MAX_VALUE : reserveBytes - possible, orders);
+    long margin = Math.max(reserveBytes, files.leadBytes());
+    possible += giveWay(groups, isFull ? Long.MAX_VALUE : margin - possible, orders);
     // A single review can be wrong, because checkpoints begin and end during it.
     isFull = lacksRoom || (isFull ? certain < recoveryBytes() : possible < 0 && wasShort);
     wasShort = possible < 0 && isAccurate;
@@ -310,8 +311,9 @@ public final class VolumePlan {
   }
 
   /**
-   * Gives up the data that nobody needs, until the headroom is a second reserve. The feeds with the
-   * most such events each give up half of them. Rule C17.
+   * Gives up the data that nobody needs, until the headroom is a second reserve, or holds the
+   * growth during a checkpoint. The feeds with the most such events each give up half of them. Rule
+   * C17.
    *
    * @return the size of all events that could be given up
    */

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.stages;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -11,7 +10,6 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +62,7 @@ final class WitnessLog implements WitnessRetention {
     }
     long onAll = Long.MAX_VALUE;
     long onOne = 0;
-    for (int node : fullMembers(membership)) {
+    for (int node : grants.rolesOf(membership).full()) {
       PeerGroups.Hosted hosted = peers.find(node, group);
       long stored = hosted == null ? 0 : hosted.storedUpTo();
       onAll = Math.min(onAll, stored);
@@ -74,13 +72,6 @@ final class WitnessLog implements WitnessRetention {
     }
     // One more value stays, because a member compares its last one before it learns (Rule V1).
     return Math.max(onAll, Math.min(onOne, store.lastInTheWay(group) + 1)) - 1;
-  }
-
-  private List<Integer> fullMembers(Membership membership) {
-    return membership.members().stream()
-        .map(Member::nodeId)
-        .filter(node -> !grants.isWitness(node))
-        .toList();
   }
 
   private boolean isUp(int node) {
@@ -95,7 +86,7 @@ final class WitnessLog implements WitnessRetention {
     if (isOverfull) {
       return OVERFULL;
     }
-    for (int node : fullMembers(group.membership())) {
+    for (int node : group.roles().full()) {
       PeerGroups.Hosted hosted = peers.find(node, group.id());
       // A member that has not reported since the start lacks all values that were deleted since.
       long known = hosted == null ? group.deletedAtOpening() : hosted.chosenUpTo();

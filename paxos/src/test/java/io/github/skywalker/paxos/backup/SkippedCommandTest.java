@@ -17,9 +17,11 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.FragileMachine;
+import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.Wait;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,57 +201,47 @@ final class SkippedCommandTest {
     awaitEverywhere("a,b", 2);
   }
 
+  /** Lets the robust member execute the command, while no member can get its state. */
+  private FailedCommand failOnTwoMembers() {
+    var unused = cluster.node(2).propose(group, bytes("bad"));
+    return await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
+  }
+
+  private void withholdState() {
+    HookedWorld world = new HookedWorld();
+    world.loses = Envelope::hasCheckpointOffer;
+    cluster.worlds.put(2, world);
+  }
+
   @Test
-  void aMemberWhoseOnlyCheckpointHasTheCommandHaltsUntilItIsRestarted() throws IOException {
+  void aMemberWhoseOnlyCheckpointHasTheCommandFetchesAnotherOne() throws IOException {
     tuning = builder -> builder.keptCheckpoints(1).keptInstances(0);
+    withholdState();
     createWithOneRobustMachine();
     append(cluster.node(0), group, "a");
     cluster.awaitSettled(0, layout -> true);
-    var unused = cluster.node(2).propose(group, bytes("bad"));
-    await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
+    failOnTwoMembers();
     cluster.node(2).control().local().checkpoint(group).join();
     Wait.slowly(45, "the cleaning").until(() -> cluster.node(2).report(group).logInstances() == 0);
     int absent = cluster.id(2);
-    cluster.close();
-
-    use(cluster, FragileMachine::atBad);
-    cluster.start(0);
-    cluster.start(1);
+    cluster.stop(2);
+    cluster.worlds.clear();
     skip(cluster.node(0), await(cluster.node(0), State.FAILED, State.FAILED, State.DOWN), absent);
     awaitEverywhere("a", 0, 1);
     append(cluster.node(0), group, "b");
-    cluster.start(2);
-    awaitReason(2, "no checkpoint without the command");
 
-    cluster.stop(2);
-    cluster.start(2);
-    awaitReason(2, "no intact checkpoint covers");
-    awaitValues(cluster.node(2), ReadConsistency.LOCAL, "a,b");
-    cluster.node(2).control().local().checkpoint(group).join();
-
-    cluster.stop(2);
     cluster.start(2);
     awaitEverywhere("a,b", 2);
     cluster.stop(0);
     append(cluster.node(2), group, "c");
   }
 
-  private void awaitReason(int place, String part) {
-    Node node = cluster.node(place);
-    Wait.slowly(45, part)
-        .until(
-            () -> node.groups().contains(group) ? node.report(group).haltReason().orElse("") : "",
-            reason -> reason.contains(part));
-  }
-
   @Test
   void aFailureOnSomeReplicasIsNoReasonToSkip() throws IOException {
+    withholdState();
     createWithOneRobustMachine();
     cluster.awaitSettled(0, layout -> layout.group("g").isPresent());
-    var unused = cluster.node(2).propose(group, bytes("bad"));
-
-    FailedCommand found = await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
-    ControlResult refused = trySkip(cluster.node(0), found, cluster.id(2));
+    ControlResult refused = trySkip(cluster.node(0), failOnTwoMembers(), cluster.id(2));
     assertEquals(Status.CONFLICT, refused.status(), refused.detail());
     assertTrue(refused.detail().contains("[" + cluster.id(2) + "]"), refused.detail());
   }

@@ -21,6 +21,7 @@ import io.github.skywalker.api.NodeStatistics.Log;
 import io.github.skywalker.api.NodeStatistics.Proposals;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.NodeStatistics.Queue.Unit;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -66,7 +67,8 @@ final class ValuesTest {
                   new Lag("index", 1, 5, 0),
                   new Lag("index", 2, 84, 0),
                   new Lag("cache", 1, 85, 3)),
-              List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))));
+              List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))),
+          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35));
 
   /** Returns a layout with three groups that lack replicas, of which two move. */
   private static Layout layout() {
@@ -184,6 +186,10 @@ final class ValuesTest {
     values.put("groups_led", 22.0);
     values.put("groups_unavailable", 23.0);
     values.put("groups_broken", 30.0);
+    values.put("groups_rebuilding", 35.0);
+    for (RepairCause cause : RepairCause.values()) {
+      values.put("repairs_total{cause=" + cause + "}", cause == RepairCause.NO_ROOM ? 34.0 : 0.0);
+    }
     values.put("elections_total", 24.0);
     values.put("elections_won_total", 25.0);
     values.put("learning_lag_instances", 26.0);

@@ -76,6 +76,12 @@ final class Rules {
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";
+  private static final String LIFE = ROOT + "paxos.life";
+  private static final String SPACE = ROOT + "paxos.space";
+
+  /** The one class of its package that two threads share. */
+  private static final String SHARE = SPACE + ".MachineShare";
+
   private static final String READS = CORE + ".WaitingReads";
   private static final String CALLBACK = ROOT + "api.ProposeCallback";
   private static final List<String> ANNOTATIONS =
@@ -171,7 +177,9 @@ final class Rules {
   ArchRule core() {
     return classes()
         .that()
-        .resideInAnyPackage(CORE + "..", PEERS + "..")
+        .resideInAnyPackage(CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..")
+        .and()
+        .doNotHaveFullyQualifiedName(SHARE)
         .should(
             useOnly(
                 "pure types",
@@ -183,7 +191,10 @@ final class Rules {
   ArchRule determinism() {
     return noClasses()
         .that()
-        .resideInAnyPackage(CORE + "..", PEERS + "..", ROOT + "machine..")
+        .resideInAnyPackage(
+            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", ROOT + "machine..")
+        .and()
+        .doNotHaveFullyQualifiedName(SHARE)
         .and()
         .resideOutsideOfPackage(ROOT + "machine.rocksdb..")
         .should()
@@ -267,7 +278,7 @@ final class Rules {
     String outermost = type.replaceFirst("\\$.*", "");
     return switch (moduleOf(type)) {
       case "paxos" ->
-          (isWithin(type, CORE) || isWithin(type, PEERS))
+          (isWithin(type, CORE) || isWithin(type, PEERS) || isOwnPurePackage(from, type))
               && !(type.equals(READS) && accesses(from, READS));
       case "api" ->
           (type.equals(CALLBACK) && !accesses(from, CALLBACK))
@@ -279,6 +290,12 @@ final class Rules {
       case "machine" -> usesOnlyPureTypes(type, asked);
       default -> false;
     };
+  }
+
+  private static boolean isOwnPurePackage(JavaClass from, String type) {
+    return !type.equals(SHARE)
+        && Stream.of(LIFE, SPACE)
+            .anyMatch(each -> isWithin(from.getName(), each) && isWithin(type, each));
   }
 
   private boolean usesOnlyPureTypes(String type, Set<String> asked) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -52,9 +54,14 @@ class FullVolumeTest {
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());
 
   /** Stores values that cannot be compressed, under keys in no order. */
-  private static final class Blobs extends RocksMachine<String, String, String> {
+  private final class Blobs extends RocksMachine<String, String, String> {
     Blobs(RocksDatabase database) {
       super(database, CODECS);
+    }
+
+    @Override
+    public Optional<FeedOptions> feedOptions() {
+      return emits ? Optional.of(FeedOptions.DEFAULT) : Optional.empty();
     }
 
     @Override
@@ -65,6 +72,9 @@ class FullVolumeTest {
           byte[] value = new byte[VALUE_BYTES];
           new SplittableRandom(words[1].hashCode()).nextBytes(value);
           state.put(key(words[1]), value);
+          if (emits) {
+            execution.effects().emit(new byte[1], value);
+          }
         }
         case "delete" -> state.delete(key(words[1]));
         case "empty" -> state.deleteRange(bytes("0"), bytes("A"));
@@ -90,6 +100,7 @@ class FullVolumeTest {
   private final RocksEngine.Builder engines = RocksEngine.builder();
   private Closer running = Closer.create();
   private int groups = 1;
+  private boolean emits;
   private int segmentMebibytes = 8;
 
   /** The load ends after this many refused batches. */
@@ -318,6 +329,16 @@ class FullVolumeTest {
   private String ask(Node node, int key) {
     byte[] query = CODECS.query(Integer.toString(key));
     return CODECS.result(node.query(key % groups, query, ReadConsistency.LINEARIZABLE).join());
+  }
+
+  @Test
+  void eventsThatNobodyHoldsGiveWayWithoutARefusal() throws Exception {
+    groups = 6;
+    emits = true;
+    create(1);
+    for (int written = 0; written < 2 * VOLUME_KEYS; written += IN_FLIGHT) {
+      assertTrue(put(0), "after " + written + " values");
+    }
   }
 
   @Test

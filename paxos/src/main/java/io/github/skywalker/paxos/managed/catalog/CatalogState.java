@@ -9,6 +9,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -228,6 +229,14 @@ public final class CatalogState {
 
   /** Adds a new group. Its row must be visible before its id counts as used. */
   void add(CatalogGroup group) {
+    Invariant.check(
+        group.getId() >= Catalog.GROUP ? group.getId() >= nextGroup : !isManaged(group.getId()),
+        "The id %d of a new group was used before; the next one is %d",
+        group.getId(),
+        nextGroup);
+    Invariant.check(
+        Set.copyOf(group.getMembersList()).size() == group.getMembersCount(),
+        "A new group has a member twice");
     put(group);
     if (group.getId() >= Catalog.GROUP) {
       nextGroup = group.getId() + 1;
@@ -265,6 +274,7 @@ public final class CatalogState {
   }
 
   void remove(CatalogGroup group) {
+    Invariant.check(group.getId() != Catalog.GROUP, "The catalog deletes its own group");
     if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
       group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
     }
@@ -282,7 +292,10 @@ public final class CatalogState {
 
   private void count(@Nullable CatalogGroup group, int change) {
     if (group != null) {
-      group.getMembersList().forEach(node -> replicas.merge(node, change, Integer::sum));
+      for (int node : group.getMembersList()) {
+        int count = replicas.merge(node, change, Integer::sum);
+        Invariant.check(count >= 0, "The catalog counts on node %d %d replicas", node, count);
+      }
       replicas.merge(group.getMove().getTo(), change, Integer::sum);
     }
   }

@@ -3,12 +3,14 @@ package io.github.skywalker.paxos.managed.catalog;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -75,6 +77,15 @@ public final class ClusterView {
 
   public boolean isWitness(int node) {
     return node == self ? directory.isWitness() : catalog().isWitness(node);
+  }
+
+  /** Divides the members of a group, as the catalog lists them. */
+  public MemberRoles rolesOf(CatalogGroup group) {
+    return MemberRoles.of(group.getMembersList(), this::isWitness);
+  }
+
+  public MemberRoles rolesOf(Membership membership) {
+    return MemberRoles.of(membership, this::isWitness);
   }
 
   /** Whether a move leaves enough full replicas that vote now. Rule W7. */
@@ -147,8 +158,8 @@ public final class ClusterView {
     return node == self ? local(group) != null : peers.find(node, group) != null;
   }
 
-  /** Whether a node has reported that its replica of a group has halted. */
-  public boolean hasHalted(int node, int group) {
+  /** Whether a node has reported that its replica of a group has ended. */
+  public boolean hasEnded(int node, int group) {
     Group own = node == self ? local(group) : null;
     PeerGroups.Hosted hosted = peers.find(node, group);
     return own != null

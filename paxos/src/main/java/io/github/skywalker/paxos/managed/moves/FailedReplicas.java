@@ -88,7 +88,7 @@ public final class FailedReplicas {
     }
     // The target of another move that cannot open the group is left to Rule G8.
     return row.getMembersList().contains(node)
-        || view.hasHalted(node, row.getId())
+        || view.hasEnded(node, row.getId())
         || (row.getFailedList().contains(row.getMove().getFrom())
             && !view.hasOpened(node, row.getId()));
   }

@@ -17,11 +17,13 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -206,6 +208,11 @@ public final class Mover {
     if (move.getSecond() != 0) {
       steps.add(move.getTo() == 0 ? step(move.getSecond(), 0) : step(0, move.getSecond()));
     }
+    Invariant.check(
+        move.getVersion() == membership.version(),
+        "A move was planned for the membership %d, and changes the membership %d",
+        move.getVersion(),
+        membership.version());
     // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
     boolean force = move.getTo() != 0;
     run(
@@ -216,18 +223,17 @@ public final class Mover {
 
   /** Whether a group has witnesses, and no other full member votes. */
   private boolean isOnlyCandidate(Group group, Membership membership) {
-    List<Integer> members = Members.idsOf(membership);
-    return members.stream().anyMatch(view::isWitness)
-        && members.stream()
-            .filter(node -> node != view.self() && !view.isWitness(node))
+    MemberRoles roles = view.rolesOf(membership);
+    return roles.hasWitness()
+        && roles.fullExcept(view.self()).stream()
             .noneMatch(node -> view.replica(node, group.id()).isVoting());
   }
 
   /** Returns 0 if any other member will do. */
   private int successor(CatalogMove move, Membership membership) {
-    return Members.idsOf(membership).stream()
+    return view.rolesOf(membership).full().stream()
         .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
-        .filter(node -> !view.isWitness(node) && view.replica(node, move.getGroup()).isVoting())
+        .filter(node -> view.replica(node, move.getGroup()).isVoting())
         .findFirst()
         .orElse(0);
   }

@@ -151,14 +151,14 @@ public final class LocalReplicas {
           () -> removal.delete(id, state.copiedFrom(id)));
     } else if (row != null && group != null && group.versions().isTooOld() && isReplaced(row)) {
       tasks.run(id, "Removing the replica that is too old", () -> removeTooOld(id));
-    } else if (row != null && hasFailed(id) && isReplaced(row)) {
+    } else if (row != null && hasEnded(id) && isReplaced(row)) {
       tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
     } else if (row != null
         && group == null
         && (CatalogState.holds(row, view.self()) || groups.contains(id))) {
       tasks.run(
           id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
-    } else if (row != null && group != null && !hasFailed(id) && isSurplus(row, group.view())) {
+    } else if (row != null && group != null && !hasEnded(id) && isSurplus(row, group.view())) {
       tasks.run(id, "Removing the replica", () -> removal.removeFollower(id));
     } else if (row != null
         && group != null
@@ -179,10 +179,10 @@ public final class LocalReplicas {
     tasks.settled(id);
   }
 
-  /** Whether this node has a replica of a group that has halted, or that it could not open. */
-  private boolean hasFailed(int id) {
+  /** Whether this node has a replica of a group that has ended, or that it could not open. */
+  private boolean hasEnded(int id) {
     return id != Catalog.GROUP
-        && (view.hasHalted(view.self(), id) || (unopenable.contains(id) && groups.contains(id)));
+        && (view.hasEnded(view.self(), id) || (unopenable.contains(id) && groups.contains(id)));
   }
 
   /** Whether the members have chosen a value after the change that has removed this node. */
@@ -193,7 +193,7 @@ public final class LocalReplicas {
             .anyMatch(replica -> replica.isVoting() && replica.chosenUpTo() > row.getVersion());
   }
 
-  /** A failed replica does not learn its membership, so only the newest catalog can tell it. */
+  /** An ended replica does not learn its membership, so only the newest catalog can tell it. */
   private CompletableFuture<Void> setAside(int id) {
     return (view.hasFormat4() ? reportFailure(id, true) : catalog.catchUp())
         .thenCompose(

@@ -73,7 +73,7 @@ public final class OpenFailures {
     }
   }
 
-  /** Notes that a replica is about to be set aside. */
+  /** Notes that a replica is about to be replaced. */
   void replaced(CatalogGroup row) {
     Group group = view.local(row.getId());
     if (group != null && group.life().view().failure() != null) {
@@ -124,7 +124,7 @@ public final class OpenFailures {
 
   /** A witness opens a group without its type, and so tells nothing about the type. */
   private PeerReplicas.Count count(CatalogGroup row) {
-    return peers.count(row.getId(), view.catalog().fullMembers(row));
+    return peers.count(row.getId(), view.rolesOf(row).withoutWitnesses());
   }
 
   /** Whether this node is a member of a group of a type, and runs the machines of that group. */
@@ -172,17 +172,14 @@ public final class OpenFailures {
     return isUnusable(type) && failedTypes.getOrDefault(type, Set.of()).size() > 1;
   }
 
-  /** Whether another node has a replica of a type that is not known to be broken. */
+  /** Whether another node has a replica of a type that is not known to have stopped. */
   private boolean mayWorkElsewhere(String type) {
     return view.catalog().groups().stream()
         .filter(row -> row.getId() != Catalog.GROUP && row.getType().equals(type))
         .anyMatch(
             row -> {
-              long others =
-                  view.catalog().fullMembers(row).stream()
-                      .filter(node -> node != view.self())
-                      .count();
-              return count(row).broken() < others;
+              int others = view.rolesOf(row).fullExcept(view.self()).size();
+              return count(row).stopped() < others;
             });
   }
 }

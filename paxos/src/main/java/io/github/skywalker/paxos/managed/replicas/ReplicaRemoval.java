@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.replicas;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.copy.SetAside;
@@ -7,6 +8,7 @@ import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.util.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes replicas from this node, and lets their types delete the files of the machines. A replica
- * that has failed, or is newer than the copy that a recovery has made, is set aside before. Its
+ * that has ended, or is newer than the copy that a recovery has made, is set aside before. Its
  * machines keep their files until an operator deletes its directory. Rules G11, G12.
  *
  * <p>Thread: management loop, unless a method says otherwise.
@@ -112,6 +114,7 @@ public final class ReplicaRemoval {
   }
 
   private CompletableFuture<Void> delete(int group) {
+    Invariant.check(group != Catalog.GROUP, "The replica of the catalog is deleted");
     return groups.delete(group).thenCompose(deleted -> cleanUp(group));
   }
 

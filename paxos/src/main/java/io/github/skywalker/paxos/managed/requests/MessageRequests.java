@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.managed.requests;
 
-import io.github.skywalker.network.requests.Requester;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;

@@ -188,9 +188,15 @@ class FeedCommandsTest {
     run("feed shop").expect(0, "index     " + first + "  2    0").expect(0, "bank?   1");
     run("feed " + group + " --json").expect(0, "\"events\":3");
     run("feed shoq").expect(1, "shoq");
+    run("trim-feed shop").expect(1, "will delete all events");
+    run("trim-feed shop --yes").expect(0, "Deleted 0 events. The feed keeps 3 events");
     run("remove-consumer shop index").expect(1, "will forget the position");
     run("remove-consumer shop indes --yes").expect(1, "no consumer \"indes\"");
     run("remove-consumer shop index --yes").expect(0, "Its position was " + first);
     assertEquals(Map.of(), feed.status().join().consumers());
+
+    run("trim-feed shop --yes").expect(0, "Deleted 3 events. The feed keeps 0 events, 0 bytes.");
+    execute("k=4");
+    assertEquals(4, feed.status().join().newest().number());
   }
 }

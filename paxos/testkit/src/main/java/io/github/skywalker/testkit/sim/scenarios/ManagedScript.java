@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -59,6 +60,9 @@ final class ManagedScript {
   /** Runs after each execution on any replica. */
   Runnable onExecution = () -> {};
 
+  /** Deletes the files of the machine of a replica. */
+  Consumer<Place> onRemoved = place -> {};
+
   /** Adds the machine to the options of a replica. */
   BiConsumer<Place, GroupOptions.Builder> machines =
       (place, group) -> group.machine(new Counter(place));
@@ -89,12 +93,14 @@ final class ManagedScript {
                 if (unopenable.contains(place)) {
                   throw new IllegalStateException("The machine cannot be created");
                 }
+                removed.remove(place); // A rebuilt replica has new files.
                 machines.accept(place, limits.apply(group));
               }
 
               @Override
               public void removed(int group) {
                 removed.add(new Place(host, group));
+                onRemoved.accept(new Place(host, group));
               }
             })
         .build();
@@ -148,7 +154,7 @@ final class ManagedScript {
     private static final long serialVersionUID = 1L;
   }
 
-  private void endIfFailed() {
+  void endIfFailed() {
     if (script.hasFailed()) {
       throw new Ended();
     }

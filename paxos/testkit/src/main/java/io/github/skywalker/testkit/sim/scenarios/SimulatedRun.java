@@ -264,6 +264,8 @@ public final class SimulatedRun {
       case CATALOGS -> new CatalogRun(script, scripted).play();
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
+      case REBUILDS -> new RebuildsRun(script, scripted).play();
+      case VOLUMES -> new VolumesRun(script, scripted).play();
       case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case SITES -> new Sites(script).play();
@@ -354,6 +356,9 @@ public final class SimulatedRun {
 
         @Override
         public void statesDiffer(int group, long instance, Set<Integer> nodes) {
+          if (swarm.seed.scenario() == Scenario.REBUILDS) {
+            return; // It gives a machine a bug, and compares the states itself.
+          }
           judge.fail(
               "equal states at equal instances",
               "the digests of nodes %s differ in group %d, after instance %d",
@@ -374,7 +379,8 @@ public final class SimulatedRun {
             .observer(observer)
             .catchUpPieceBytes(swarm.pieceBytes)
             .catchUpBytesPerSecond(swarm.catchUpBytesPerSecond)
-            .diskReserveBytes(1 << 20);
+            .diskReserveBytes(
+                swarm.seed.scenario() == Scenario.VOLUMES ? VolumesRun.RESERVE : 1 << 20);
     if (swarm.has(Feature.MESSAGES)) {
       node.maxBacklogBytes(2 << 10); // A few transfers fill a target.
     }

@@ -22,11 +22,9 @@ final class EarlyVotes {
     this.judge = judge;
     this.openedNanos = process.clock().nanos();
     Swarm swarm = process.host().swarm();
-    if (!swarm.has(Fault.CHANGES)
-        && !swarm
-            .seed
-            .scenario()
-            .isManaged()) { // If the membership changes, founders need not be members.
+    Scenario scenario = swarm.seed.scenario();
+    // If the membership changes, founders need not be members.
+    if (!swarm.has(Fault.CHANGES) && !scenario.isManaged() && !scenario.hasManagedScript()) {
       for (int id = 1; id <= swarm.founders; id++) {
         missing.add(id);
       }

@@ -29,6 +29,7 @@ public final class HostDisk {
   private boolean writeInFlight;
   private boolean failsNext;
   private int failsAfter = Integer.MAX_VALUE;
+  private long volumeBytes = Long.MAX_VALUE;
   private int operations;
   private boolean hasFailed;
   private final SilentDiskFaults silentFaults;
@@ -204,6 +205,12 @@ public final class HostDisk {
     reportVolume(volumeBytes, disk.usableBytes(DATA) - freeBytes);
   }
 
+  /** Gives the disk a size beyond which writes fail. It outlasts restarts. */
+  public void setVolume(long bytes) {
+    volumeBytes = bytes;
+    disk.setCapacity(bytes);
+  }
+
   /** Fills the disk. */
   public void fill() {
     hasFailed = true;
@@ -239,6 +246,6 @@ public final class HostDisk {
     hasFailed = false;
     failsNext = false;
     failsAfter = Integer.MAX_VALUE;
-    disk.setCapacity(Long.MAX_VALUE);
+    disk.setCapacity(volumeBytes);
   }
 }

@@ -105,6 +105,12 @@ public enum Scenario {
   /** Managed groups grow, disks fill up, and an operator moves replicas; see {@code SizesRun}. */
   SIZES,
 
+  /** Single replicas have faults, and must repair themselves; see {@code RebuildsRun}. */
+  REBUILDS,
+
+  /** States, events and logs fill small volumes; see {@code VolumesRun}. */
+  VOLUMES,
+
   /** The zones of a managed cluster are far apart, and masters move; see {@code ZonesRun}. */
   ZONES,
 
@@ -158,7 +164,12 @@ public enum Scenario {
 
   /** Whether a {@code ManagedScript} runs the cluster. */
   public boolean hasManagedScript() {
-    return this == CATALOGS || this == REPAIRS || this == SIZES || this == ZONES;
+    return this == CATALOGS
+        || this == REPAIRS
+        || this == SIZES
+        || this == ZONES
+        || this == REBUILDS
+        || this == VOLUMES;
   }
 
   /**
@@ -170,7 +181,7 @@ public enum Scenario {
 
   /** Whether the periods and sizes are the defaults of the library, because the run measures. */
   boolean hasDefaults() {
-    return this == LINKS || this == SITES;
+    return this == LINKS || this == SITES || this == REBUILDS || this == VOLUMES;
   }
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
@@ -474,7 +485,8 @@ public enum Scenario {
               .part("window", 0.3, 1)
               .part("load", 0, 0.5)
               .part("reads", 0, 0.3);
-      case LINKS -> withDefaults();
+      case LINKS, REBUILDS -> withDefaults();
+      case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
       case SITES ->
           withDefaults()
               .part("cluster", 0, 0.6)
@@ -636,6 +648,8 @@ public enum Scenario {
               "results on the disk",
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
+      case REBUILDS -> List.of("steps of managed scripts", "replicas rebuilt");
+      case VOLUMES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
       case WITNESSES -> List.of("logs cleaned by witnesses");

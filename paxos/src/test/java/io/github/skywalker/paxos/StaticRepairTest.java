@@ -1,0 +1,54 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.FailedCommandTest.fragile;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.TestCluster.Recorder;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Machines of a static group throw at a command that another replica executes. Rules H2 to H6. */
+@VirtualTime
+final class StaticRepairTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void twoMembersKeepVotingAndEachNeedsOneRestart() throws Exception {
+    List<String> told = new CopyOnWriteArrayList<>();
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.groupOptions = group -> group.onHalt((id, reason) -> told.add(reason));
+      cluster.start(1, fragile());
+      cluster.start(2, fragile());
+      cluster.start(3, new Recorder());
+      cluster.awaitFinalized();
+      cluster.node(cluster.master()).control().local().moveMaster(0, 1).join();
+      cluster.master();
+      assertEquals(Status.OK, cluster.propose(3, "bad").status());
+
+      Wait.seconds(30).until(() -> told.size() == 2 && cluster.node(3).isMaster(0));
+      assertEquals(Status.OK, cluster.propose(3, "after").status());
+      for (int id = 1; id <= 2; id++) {
+        GroupReport report = cluster.node(id).report(0);
+        assertEquals(
+            List.of(State.REBUILDING, true), List.of(report.state(), report.needsRestart()));
+        assertEquals(
+            1, cluster.node(id).statistics().repairs().begun().get(RepairCause.FAILED_MACHINE));
+
+        cluster.stop(id);
+        Recorder again = fragile();
+        cluster.start(id, again).ready().join();
+        Wait.seconds(30).until(() -> List.copyOf(again.executed), List.of("bad", "after")::equals);
+      }
+      assertEquals(2, told.stream().filter(reason -> reason.contains("restart the node")).count());
+    }
+  }
+}

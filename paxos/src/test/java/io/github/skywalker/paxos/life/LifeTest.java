@@ -1,0 +1,283 @@
+package io.github.skywalker.paxos.life;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.life.Setup.Origin;
+import io.github.skywalker.paxos.life.Survey.Answer;
+import io.github.skywalker.paxos.life.Survey.Machines;
+import io.github.skywalker.paxos.peers.Participation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Transcripts of the life of node 1 in a group of three. Rules H1 to H7. */
+final class LifeTest {
+
+  private static final long CHOSEN = 10;
+  private static final Answer HEALTHY = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false);
+  private static final Answer FAILED =
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false);
+  private static final LifeEvent THROWS =
+      new LifeEvent.MachineFailed(new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()));
+  private static final LifeEvent DAMAGE = new LifeEvent.FaultFound(Fault.ofFile("table", "rotten"));
+  private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
+  private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN);
+
+  private Life life;
+  private List<Integer> members = List.of(1, 2, 3);
+  private boolean hasFormat = true;
+  private boolean leads;
+  private long nanos;
+  private long stepTicket;
+  private long surveyTicket;
+
+  private void open(Origin origin) {
+    life = new Life(new Setup(7, 1, origin, true, true, 100), Skips.NONE);
+  }
+
+  private void start(Origin origin) {
+    open(origin);
+    expect(new LifeEvent.Started(), State.SERVING, "");
+  }
+
+  /** Steps the life, and compares its state and the names of its effects. */
+  private List<LifeEffect> expect(LifeEvent event, State state, String names) {
+    List<LifeEffect> effects =
+        life.step(event, new Situation(nanos, hasFormat, members, CHOSEN, 9, 5, leads, false));
+    for (LifeEffect effect : effects) {
+      if (effect instanceof LifeEffect.AskReplicas ask) {
+        surveyTicket = ask.ticket();
+      }
+    }
+    for (long ticket = stepTicket; ticket < stepTicket + 20; ticket++) {
+      stepTicket = life.awaits(ticket) ? ticket : stepTicket;
+    }
+    assertEquals(
+        names,
+        effects.stream()
+            .filter(effect -> !(effect instanceof LifeEffect.Changed))
+            .map(effect -> effect.getClass().getSimpleName())
+            .collect(Collectors.joining(" ")));
+    assertEquals(state, life.view().state());
+    return effects;
+  }
+
+  private LifeEvent done() {
+    return new LifeEvent.StepDone(stepTicket);
+  }
+
+  private LifeEvent answers(Answer second, Answer third) {
+    return new LifeEvent.Surveyed(
+        surveyTicket, new Survey(new TreeMap<>(Map.of(2, second, 3, third))));
+  }
+
+  private void rebuilds(LifeEvent event, String names) {
+    var unused = expect(event, State.REBUILDING, names);
+  }
+
+  /** From the arrival of the state to the end, for machines that can load it. */
+  private void loadsReceivedState() {
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "StartMachines");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  private void repairsDamage() {
+    rebuilds(DAMAGE, "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void theCorePausesAndEndsAReplica() {
+    open(Origin.PROGRAM);
+    assertEquals(State.OPENING, life.view().state());
+    expect(new LifeEvent.Started(), State.SERVING, "");
+    expect(new LifeEvent.VotingChanged(Participation.LEARNS, "full"), State.PAUSED, "");
+    assertEquals("full", life.view().reason());
+    expect(new LifeEvent.VotingChanged(Participation.VOTES, null), State.SERVING, "");
+    expect(new LifeEvent.VotingChanged(Participation.ENDED, "closed"), State.ENDED, "");
+    expect(DAMAGE, State.ENDED, "");
+    assertTrue(life.view().needsRestart());
+  }
+
+  @Test
+  void aCommandThatFailsEverywhereIsReportedWhenNoReplicaCanStillExecuteIt() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(answers(FAILED, BEHIND), State.WAITING, "SetTimer");
+    assertFalse(life.view().failsOnMajority());
+    expect(answers(FAILED, FAILED), State.WAITING, "TellListeners SetTimer");
+    assertTrue(life.view().failsOnMajority());
+    assertFalse(life.view().needsRestart());
+  }
+
+  @Test
+  void aReplicaThatNeverReachesTheCommandDelaysTheReportForThreeSeconds() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "AskReplicas");
+    nanos += Duration.ofSeconds(3).toNanos();
+    expect(answers(FAILED, BEHIND), State.WAITING, "TellListeners SetTimer");
+  }
+
+  @Test
+  void aManagedMasterThatHasThrownHandsOverAndGetsNewMachinesAfterTheState() {
+    start(Origin.TYPE);
+    leads = true;
+    expect(THROWS, State.WAITING, "AskReplicas");
+    rebuilds(answers(FAILED, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    assertEquals(
+        List.of(new LifeEffect.AskForState(3, CHOSEN), new LifeEffect.HandOver(3)),
+        expect(answers(FAILED, HEALTHY), State.REBUILDING, "AskForState HandOver SetTimer")
+            .subList(0, 2));
+    rebuilds(new LifeEvent.StateReceived(CHOSEN - 1), "");
+    assertFalse(life.view().needsMachines());
+
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().needsMachines());
+    assertFalse(life.view().needsRestart());
+    rebuilds(new LifeEvent.MachinesCreated(), "StartMachines");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  @Test
+  void aStaticReplicaAsksForItsRestartOnlyWhenItHasTheState() {
+    start(Origin.PROGRAM);
+    expect(THROWS, State.WAITING, "AskReplicas");
+    rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    assertFalse(life.view().needsRestart());
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas TellListeners");
+    assertTrue(life.view().needsRestart());
+
+    rebuilds(new LifeEvent.SpaceNeeded(), "");
+    rebuilds(answers(HEALTHY, HEALTHY), "AskForState SetTimer");
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas");
+  }
+
+  @Test
+  void aFailureEndsTheCatalogAndAnyReplicaBeforeFormat4() {
+    start(Origin.LIBRARY);
+    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
+
+    hasFormat = false;
+    start(Origin.TYPE);
+    expect(THROWS, State.ENDED, "End");
+  }
+
+  @Test
+  void aDifferentStateIsPreservedAndThenFetchedOnlyFromTheMajority() {
+    start(Origin.PROGRAM);
+    LifeEvent differs = new LifeEvent.FaultFound(Fault.ofDigest(8, List.of(3, 4)), 8);
+    rebuilds(differs, "Report Preserve");
+    rebuilds(done(), "StopMachines Store");
+    rebuilds(done(), "AskReplicas");
+    assertEquals(
+        new LifeEffect.AskForState(3, CHOSEN),
+        expect(answers(HEALTHY, HEALTHY), State.REBUILDING, "AskForState SetTimer").get(0));
+    loadsReceivedState();
+    expect(differs, State.SERVING, ""); // The digest of the former state has taken long.
+  }
+
+  @Test
+  void theOnlyMemberContinuesWithAWarning() {
+    members = List.of(1);
+    start(Origin.TYPE);
+    expect(DAMAGE, State.SERVING, "Warn");
+    assertTrue(life.view().warning().contains("Restore a backup"));
+  }
+
+  @Test
+  void aFaultOfTheOpeningStopsTheMachinesAndIsRepairedAfterTheStart() {
+    open(Origin.PROGRAM);
+    rebuilds(new LifeEvent.FaultFound(Fault.ofMark("NO_ROOM")), "StopMachines Report");
+    rebuilds(new LifeEvent.Started(), "Store");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
+    start(Origin.PROGRAM);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false);
+    for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
+      expect(NO_ROOM, State.SERVING, "AskReplicas");
+      assertTrue(life.view().mayDelete());
+      life.step(
+          answers(HEALTHY, doubtful), new Situation(0, true, members, CHOSEN, 9, 5, false, false));
+      assertEquals(State.SERVING, life.view().state());
+      assertFalse(life.view().mayDelete());
+    }
+    expect(new LifeEvent.RoomLacked(100, List.of(1, 2, 3, 4)), State.SERVING, "AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.SERVING, "");
+
+    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "DeleteState");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void aSurveyFromBeforeTheClaimDoesNotAllowADeletion() {
+    start(Origin.PROGRAM);
+    expect(new LifeEvent.SpaceNeeded(), State.SERVING, "AskReplicas");
+    LifeEvent early = answers(HEALTHY, HEALTHY);
+    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    expect(early, State.SERVING, "");
+  }
+
+  @Test
+  void aSkipDuringAFetchContinuesWithTheOwnCheckpoints() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "AskReplicas");
+    rebuilds(answers(FAILED, HEALTHY), "StopMachines Report Store");
+    LifeEvent late = done();
+    rebuilds(
+        new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0),
+        "StopMachines Report UseSkips Store");
+    rebuilds(late, "");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().needsMachines());
+  }
+
+  @Test
+  void aReplicaEndsAfterTwoFailedSteps() {
+    start(Origin.PROGRAM);
+    rebuilds(DAMAGE, "StopMachines Report Store");
+    rebuilds(new LifeEvent.StepFailed(stepTicket, "first"), "Warn Store");
+    expect(new LifeEvent.StepFailed(stepTicket, "second"), State.ENDED, "End");
+    assertEquals(
+        "rotten, and two repairs of this replica have failed. The last one: second",
+        life.view().reason());
+  }
+
+  @Test
+  void aThirdDefectEndsAReplicaUnlessAnHourHasPassed() {
+    start(Origin.PROGRAM);
+    repairsDamage();
+    repairsDamage();
+    nanos += Duration.ofMinutes(61).toNanos();
+    repairsDamage();
+    repairsDamage();
+    expect(DAMAGE, State.ENDED, "StopMachines End");
+  }
+}
