@@ -22,24 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 class SkipWhileLoadingTest {
   @TempDir Path directory;
 
-  private static void awaitReason(Node node, String part) {
-    Await.seconds(30)
-        .until(() -> node.report(0).haltReason().orElse(""), reason -> reason.contains(part));
-  }
-
   @Test
   @Tag("extended")
   void aStateThatIsLoadedWhileTheSkipArrivesIsNotUsed() throws Exception {
     Recorder loading = new Recorder();
     loading.mayRestore = new CompletableFuture<>();
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      cluster.start(1, fragile());
-      cluster.start(2, fragile());
+      cluster.start(1, new Recorder());
+      cluster.start(2, new Recorder());
       Node robust = cluster.start(3, new Recorder());
       cluster.awaitFinalized();
-      cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad"), result -> {});
-      awaitReason(cluster.node(1), "has executed this instance");
-      awaitReason(cluster.node(2), "has executed this instance");
+      long bad =
+          cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad")).join().instance();
+      Await.seconds(30).until(() -> robust.report(0).appliedUpTo() >= bad);
       robust.control().local().checkpoint(0).join();
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);

@@ -5,7 +5,7 @@ import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
-import io.github.skywalker.paxos.life.Fault;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -33,7 +33,7 @@ public final class IntactCheckpoint {
    *
    * @param fault why no machine may load it; null if it is intact
    */
-  public record Found(GroupImage image, @Nullable Fault fault) {}
+  public record Found(GroupImage image, @Nullable StateFault fault) {}
 
   private IntactCheckpoint() {}
 
@@ -64,12 +64,12 @@ public final class IntactCheckpoint {
         GroupImage image = imageOf(manifest);
         String mark = checkpoints.damagedFile();
         if (mark != null) {
-          return new Found(image, Fault.ofMark(mark));
+          return new Found(image, StateFault.ofMark(mark));
         }
         boolean all = isToBeLoaded.test(instance);
-        Fault own = ownFault(checkpoints, manifest, skips, all);
+        StateFault own = ownFault(checkpoints, manifest, skips, all);
         // Earlier checkpoints may share a damaged immutable file.
-        Fault fault = own == null && all ? sharedFault(checkpoints, manifest) : own;
+        StateFault fault = own == null && all ? sharedFault(checkpoints, manifest) : own;
         if (fault == null) {
           deleteSkipped(checkpoints, skips);
           return new Found(image, null);
@@ -90,12 +90,12 @@ public final class IntactCheckpoint {
   }
 
   /** Returns a fault that no other checkpoint has; null if there is none. */
-  private static @Nullable Fault ownFault(
+  private static @Nullable StateFault ownFault(
       GroupCheckpoints checkpoints, CheckpointManifest manifest, Skips skips, boolean all)
       throws IOException {
     long instance = manifest.instance();
     if (skips.span(instance)) {
-      return Fault.ofSkippedCheckpoint(instance);
+      return StateFault.ofSkippedCheckpoint(instance);
     }
     try {
       Set<String> immutable = all ? checkpoints.immutableNames(manifest) : Set.of();
@@ -103,7 +103,7 @@ public final class IntactCheckpoint {
           manifest, file -> all ? !immutable.contains(file.name()) : isAlwaysLoaded(file));
       return null;
     } catch (DamagedException damaged) {
-      return Fault.ofCheckpoints(RepairCause.DAMAGED_FILE, describe(instance, damaged));
+      return StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, describe(instance, damaged));
     }
   }
 
@@ -111,13 +111,13 @@ public final class IntactCheckpoint {
     return CheckpointRequests.isFile(file) || file.name().equals(FeedDirectory.STATE);
   }
 
-  private static @Nullable Fault sharedFault(
+  private static @Nullable StateFault sharedFault(
       GroupCheckpoints checkpoints, CheckpointManifest manifest) throws IOException {
     for (String name : checkpoints.immutableNames(manifest)) {
       try {
         checkpoints.verify(manifest, file -> file.name().equals(name));
       } catch (DamagedException damaged) {
-        return Fault.ofFile(name, describe(manifest.instance(), damaged));
+        return StateFault.ofFile(name, describe(manifest.instance(), damaged));
       }
     }
     return null;

@@ -19,13 +19,13 @@ import io.github.skywalker.paxos.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.paxos.life.Life;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.Setup;
 import io.github.skywalker.paxos.life.Situation;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -370,7 +370,7 @@ public final class Group {
 
   /** Reports a damaged file that the state shares with the checkpoints. */
   public void damaged(ImmutableFileScan.Damage damage) {
-    life.post(new LifeEvent.FaultFound(Fault.ofFile(damage.file(), damage.problem())));
+    life.post(new LifeEvent.FaultFound(StateFault.ofFile(damage.file(), damage.problem())));
   }
 
   /** Answers the request of another node for a checkpoint. Thread: the loop for transfers. */

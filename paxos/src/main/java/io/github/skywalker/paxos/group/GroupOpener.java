@@ -13,8 +13,8 @@ import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.storage.LogRecord;
@@ -311,7 +311,8 @@ public final class GroupOpener {
             instance -> !trusted || held < instance,
             services::canFetchState);
     String mark = kept.damagedFile();
-    Fault fault = mark != null ? Fault.ofMark(mark) : found == null ? null : found.fault();
+    StateFault fault =
+        mark != null ? StateFault.ofMark(mark) : found == null ? null : found.fault();
     if (fault != null) { // Stops the machines, so that they do not load the checkpoint.
       opened.life().step(new LifeEvent.FaultFound(fault));
     }
@@ -331,7 +332,8 @@ public final class GroupOpener {
       String detail = "no intact checkpoint covers the deleted part of its log";
       opened
           .life()
-          .step(new LifeEvent.FaultFound(Fault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail)));
+          .step(
+              new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, detail)));
     } else if (found != null || fault != null) {
       return null;
     } else if (!trusted && opened.applier().heldUpTo() > 0) {

@@ -3,9 +3,9 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ final class LifeEffects implements LifeEffect.Handler {
 
   @Override
   public void report(LifeEffect.Report effect) {
-    Fault fault = effect.fault();
+    StateFault fault = effect.fault();
     String advice =
         switch (fault.cause()) {
           case DAMAGED_FILE -> " Check the disk.";

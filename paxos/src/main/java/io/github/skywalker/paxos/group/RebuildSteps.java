@@ -8,9 +8,9 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
-import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -173,7 +173,7 @@ final class RebuildSteps {
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept, skips, logBeginsAfter(), instance -> true, services::canFetchState);
-    Fault fault = found == null ? null : found.fault();
+    StateFault fault = found == null ? null : found.fault();
     if (fault != null) {
       task.end(new LifeEvent.StateUnusable(task.ticket, fault));
       return;

@@ -5,8 +5,8 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.digest.StateComparison;
-import io.github.skywalker.paxos.life.Fault;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,6 +85,6 @@ final class StateCapture {
 
   /** Thread: any. */
   private void outvoted(long instance, List<Integer> majority) {
-    life.post(new LifeEvent.FaultFound(Fault.ofDigest(instance, majority), instance));
+    life.post(new LifeEvent.FaultFound(StateFault.ofDigest(instance, majority), instance));
   }
 }

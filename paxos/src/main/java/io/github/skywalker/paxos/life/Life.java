@@ -35,7 +35,7 @@ public final class Life {
 
   private final Setup setup;
   private final Output out = new Output();
-  private final Attempts attempts = new Attempts();
+  private final RepairAttempts attempts = new RepairAttempts();
   private Skips skips;
   private LifeView view;
 
@@ -224,7 +224,7 @@ public final class Life {
 
     @Override
     public void faultFound(LifeEvent.FaultFound event) {
-      Fault fault = event.fault();
+      StateFault fault = event.fault();
       boolean isKnown = rebuild != null && rebuild.isMarked();
       boolean isOfFormerState =
           event.instance() <= replacedUpTo
@@ -268,7 +268,7 @@ public final class Life {
       if (isPassed) { // The machines stop first, because they may not have reached the command yet.
         String detail =
             "command " + skip.command() + " of instance " + skip.instance() + " is skipped";
-        repair(Fault.ofMachines(RepairCause.SKIPPED_COMMAND, detail)).spoilFiles();
+        repair(StateFault.ofMachines(RepairCause.SKIPPED_COMMAND, detail)).spoilFiles();
         failure = null;
       }
       out.add(new LifeEffect.UseSkips(skips));
@@ -286,7 +286,7 @@ public final class Life {
     @Override
     public void installed(long instance) {
       if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) { // Rule K5.
-        repair(Fault.ofSkippedCheckpoint(instance));
+        repair(StateFault.ofSkippedCheckpoint(instance));
         proceed();
       } else if (wait != null) {
         repairOwnFault(wait, true);
@@ -301,7 +301,7 @@ public final class Life {
         return;
       }
       Rebuild begun =
-          repair(Fault.ofMachines(RepairCause.FAILED_MACHINE, ended.describeOwnFault()));
+          repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, ended.describeOwnFault()));
       if (hasState) {
         begun.adopted();
         failure = null;
@@ -334,7 +334,7 @@ public final class Life {
     /* The rebuild. */
 
     /** Begins a rebuild, or adds a fault to the present one. */
-    private Rebuild repair(Fault fault) {
+    private Rebuild repair(StateFault fault) {
       Rebuild present = rebuild;
       boolean isNews = present == null || present.fault().cause() != fault.cause();
       if (present == null) {
@@ -426,7 +426,7 @@ public final class Life {
     }
 
     private void complete() {
-      Fault fault = Objects.requireNonNull(rebuild).fault();
+      StateFault fault = Objects.requireNonNull(rebuild).fault();
       rebuild = null;
       attempts.complete(fault, now.nanos());
       out.add(new LifeEffect.Repaired(fault.cause()));
@@ -522,7 +522,7 @@ public final class Life {
         return false;
       }
       repair(
-              Fault.ofCheckpoints(
+              StateFault.ofCheckpoints(
                   RepairCause.NO_ROOM,
                   "the disk has no room for a checkpoint of "
                       + offer.bytes()

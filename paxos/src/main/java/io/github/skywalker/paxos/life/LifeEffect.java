@@ -37,7 +37,7 @@ public sealed interface LifeEffect {
   }
 
   /** A repair begins. It must be logged and counted. Rule H7. */
-  record Report(Fault fault) implements LifeEffect {
+  record Report(StateFault fault) implements LifeEffect {
     @Override
     public void to(Handler handler) {
       handler.report(this);
@@ -121,7 +121,7 @@ public sealed interface LifeEffect {
    *
    * @param marksMachines whether the files of the machines are marked as not to be trusted. Rule
    *     C6.
-   * @param mark see {@link Fault#mark}
+   * @param mark see {@link StateFault#mark}
    * @param keepsSuspect whether the newest checkpoint is kept for an inspection
    * @param skips the skipped commands
    */

@@ -57,8 +57,8 @@ public sealed interface LifeEvent {
    * @param instance the last instance of the faulty state; {@link Long#MAX_VALUE} for the present
    *     state
    */
-  record FaultFound(Fault fault, long instance) implements LifeEvent {
-    public FaultFound(Fault fault) {
+  record FaultFound(StateFault fault, long instance) implements LifeEvent {
+    public FaultFound(StateFault fault) {
       this(fault, Long.MAX_VALUE);
     }
 
@@ -166,7 +166,7 @@ public sealed interface LifeEvent {
   }
 
   /** The machines cannot start, because the replica has no usable checkpoint. */
-  record StateUnusable(long ticket, Fault fault) implements LifeEvent {
+  record StateUnusable(long ticket, StateFault fault) implements LifeEvent {
     @Override
     public void to(Handler handler) {
       handler.stateUnusable(this);

@@ -41,7 +41,7 @@ final class Rebuild {
 
   private final Setup setup;
   private final Output out;
-  private Fault fault;
+  private StateFault fault;
   private Step step = Step.DEFERRED;
   private long ticket = Output.NO_TICKET;
   private Machines machines = Machines.STOPPED;
@@ -64,7 +64,7 @@ final class Rebuild {
 
   private int requests;
 
-  Rebuild(Setup setup, Output out, Fault first) {
+  Rebuild(Setup setup, Output out, StateFault first) {
     this.setup = setup;
     this.out = out;
     this.fault = first;
@@ -73,7 +73,7 @@ final class Rebuild {
   }
 
   /** Returns the newest fault. */
-  Fault fault() {
+  StateFault fault() {
     return fault;
   }
 
@@ -103,7 +103,7 @@ final class Rebuild {
   /* Facts. Each change is followed by advance(). */
 
   /** Adds a fault, also the first one. */
-  void add(Fault found) {
+  void add(StateFault found) {
     mustPreserve &= found.equals(fault) && step == Step.DEFERRED;
     fault = found;
     if (!found.mark().isEmpty() && setup.hasCheckpoints()) {

@@ -29,7 +29,8 @@ final class LifeTest {
       new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false);
   private static final LifeEvent THROWS =
       new LifeEvent.MachineFailed(new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()));
-  private static final LifeEvent DAMAGE = new LifeEvent.FaultFound(Fault.ofFile("table", "rotten"));
+  private static final LifeEvent DAMAGE =
+      new LifeEvent.FaultFound(StateFault.ofFile("table", "rotten"));
   private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
   private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN);
 
@@ -185,7 +186,7 @@ final class LifeTest {
   @Test
   void aDifferentStateIsPreservedAndThenFetchedOnlyFromTheMajority() {
     start(Origin.PROGRAM);
-    LifeEvent differs = new LifeEvent.FaultFound(Fault.ofDigest(8, List.of(3, 4)), 8);
+    LifeEvent differs = new LifeEvent.FaultFound(StateFault.ofDigest(8, List.of(3, 4)), 8);
     rebuilds(differs, "Report Preserve");
     rebuilds(done(), "StopMachines Store");
     rebuilds(done(), "AskReplicas");
@@ -207,7 +208,7 @@ final class LifeTest {
   @Test
   void aFaultOfTheOpeningStopsTheMachinesAndIsRepairedAfterTheStart() {
     open(Origin.PROGRAM);
-    rebuilds(new LifeEvent.FaultFound(Fault.ofMark("NO_ROOM")), "StopMachines Report");
+    rebuilds(new LifeEvent.FaultFound(StateFault.ofMark("NO_ROOM")), "StopMachines Report");
     rebuilds(new LifeEvent.Started(), "Store");
     rebuilds(done(), "AskReplicas");
     loadsReceivedState();

@@ -187,9 +187,7 @@ final class ValuesTest {
     values.put("groups_unavailable", 23.0);
     values.put("groups_broken", 30.0);
     values.put("groups_rebuilding", 35.0);
-    for (RepairCause cause : RepairCause.values()) {
-      values.put("repairs_total{cause=" + cause + "}", cause == RepairCause.NO_ROOM ? 34.0 : 0.0);
-    }
+    values.put("repairs_total{cause=NO_ROOM}", 34.0);
     values.put("elections_total", 24.0);
     values.put("elections_won_total", 25.0);
     values.put("learning_lag_instances", 26.0);

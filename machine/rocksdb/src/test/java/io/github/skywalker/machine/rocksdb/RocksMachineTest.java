@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
@@ -28,10 +29,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -134,6 +137,23 @@ class RocksMachineTest {
     Execution command = new Execution(0, 1, 1, ByteBuffer.wrap(CODECS.command("0")));
     machine.executeEach(List.of(command, command), output -> steps.add("output"));
     assertEquals(List.of("command", "output", "command", "output"), steps);
+  }
+
+  @Test
+  void anExceptionNamesTheOneCommandThatHasThrown() {
+    machine.functions =
+        List.of(
+            put("a", "1"),
+            state -> {
+              throw new IllegalStateException("a bug");
+            });
+    List<Execution> batch =
+        Stream.of("0", "1", "0")
+            .map(function -> new Execution(0, 1, 1, ByteBuffer.wrap(CODECS.command(function))))
+            .toList();
+    Exception thrown =
+        assertThrows(IllegalStateException.class, () -> machine.executeEach(batch, output -> {}));
+    assertEquals(OptionalInt.of(1), FailedExecution.find(thrown, batch));
   }
 
   @Test

@@ -202,12 +202,6 @@ public final class ReferenceExecution {
     return versions.lastEntry().getValue();
   }
 
-  /** Whether a replica has executed a command that is skipped now. */
-  boolean hasExecutedSkipped() {
-    update();
-    return skipped.stream().anyMatch(each -> !each.executors.isEmpty());
-  }
-
   /** Whether an instance lies between a skipped command and its skip. Rule K5. */
   boolean forbidsCheckpoint(long instance) {
     update();

@@ -210,12 +210,11 @@ public final class ReleasedMachines {
     if (reason.contains(" is too old")) { // Rule U4.
       figures.count("replicas halted as too old");
       return machine.version() < reference.version();
-    } else if (reason.contains("the fault is one of this replica")) { // Rule K2.
+    } else if (reason.contains("the fault is one of this replica")) { // Rules K2, H7.
       figures.count("replicas halted for their own fault");
-      return thrownAt != null && !thrownAt.executors.isEmpty();
-    } else if (reason.contains("no checkpoint without the command")) { // Rule K5.
-      figures.count("replicas halted without a usable checkpoint");
-      return reference.hasExecutedSkipped();
+      return reason.contains("repairs of this replica have failed")
+          && thrownAt != null
+          && !thrownAt.executors.isEmpty();
     }
     return reason.contains("Delete the files of the machines")
         && group < Catalog.GROUP

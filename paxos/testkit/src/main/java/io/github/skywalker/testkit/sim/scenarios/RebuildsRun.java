@@ -51,7 +51,8 @@ final class RebuildsRun {
                 this::fileIsDamaged,
                 this::manifestIsDamaged,
                 this::onlyCheckpointHasSkippedCommand,
-                this::repairsFail));
+                this::repairsFail,
+                this::masterIsRebuilt));
     Collections.rotate(faults, (int) (1 - script.swarm.seed.number() % faults.size()));
     List<Runnable> steps = new ArrayList<>(List.of(table::start));
     for (Runnable fault : faults.subList(0, 3)) {
@@ -132,6 +133,24 @@ final class RebuildsRun {
     strike(victims, Bug.THROWS);
     write(healthy, 1);
     disturb(victims.get(0), healthy);
+  }
+
+  /** The others are too busy for a checkpoint, so the repair takes many leases. */
+  private void masterIsRebuilt() {
+    long lease = script.swarm.leaseNanos;
+    cluster.await("a master", () -> table.hosts.stream().anyMatch(this::leads));
+    Host master = table.hosts.stream().filter(this::leads).findFirst().orElseThrow();
+    strike(List.of(master), Bug.THROWS);
+    master.occupyMachines(lease);
+    write(others(master).get(0), 1);
+    others(master).forEach(host -> host.occupyMachines(10 * lease));
+    cluster.await("the repair", () -> table.state(master) == State.REBUILDING);
+    cluster.pass(1);
+    cluster.require(!leads(master), "a rebuilding master hands over", "host %d", master.id());
+  }
+
+  private boolean leads(Host host) {
+    return table.report(host).isMaster();
   }
 
   private void stateDiffers() {
@@ -219,6 +238,11 @@ final class RebuildsRun {
     cluster.await(
         "waiting replicas",
         () -> fragile.stream().allMatch(host -> table.state(host) == State.WAITING));
+    cluster.pass(2);
+    for (Host host : fragile) {
+      State state = table.state(host);
+      cluster.require(state == State.WAITING, "a fault of a command is no repair", "%s", state);
+    }
 
     ClusterControl control = Script.node(fragile.get(0)).control();
     FailedCommand failed = cluster.call("the report", () -> control.failedCommand(table.group()));

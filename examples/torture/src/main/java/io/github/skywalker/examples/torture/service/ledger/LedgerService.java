@@ -48,7 +48,7 @@ public final class LedgerService implements ServerService {
   private static final int ANSWER_MILLIS = 10_000;
   private static final long RARE_CHECKPOINTS = 25;
 
-  /** Occurs in the reason of a replica that is being repaired, and continues by itself. */
+  /** The last release reports no state. Its reason for a repair has this text. */
   private static final String REPAIR = "wait for a checkpoint of another member";
 
   private final RunSettings settings;
@@ -195,6 +195,8 @@ public final class LedgerService implements ServerService {
     for (JsonObject row : rows(port.get("/operations/report?node=" + idOf(node)))) {
       boolean isMaster = row.get("isMaster").getAsBoolean();
       String halted = row.has("halted") ? row.get("halted").getAsString() : "";
+      boolean isRebuilding =
+          row.has("state") && row.get("state").getAsString().equals("REBUILDING");
       all.add(
           new GroupStatus(
               groups.indexOf(row.get("group").getAsInt()),
@@ -204,7 +206,7 @@ public final class LedgerService implements ServerService {
               isMaster,
               row.get("appliedUpTo").getAsLong(),
               row.get("pending").getAsInt(),
-              halted.contains(REPAIR) ? "" : halted));
+              isRebuilding || halted.contains(REPAIR) ? "" : halted));
     }
     return all;
   }

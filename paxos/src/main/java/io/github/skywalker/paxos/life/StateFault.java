@@ -12,33 +12,33 @@ import java.util.List;
  *     file, or of the cause. Empty if the checkpoints are not affected.
  * @param sources the only nodes whose state may be fetched; empty for all nodes
  */
-public record Fault(RepairCause cause, String detail, String mark, List<Integer> sources) {
+public record StateFault(RepairCause cause, String detail, String mark, List<Integer> sources) {
 
   /** Returns a fault that leaves the checkpoints usable. */
-  static Fault ofMachines(RepairCause cause, String detail) {
-    return new Fault(cause, detail, "", List.of());
+  static StateFault ofMachines(RepairCause cause, String detail) {
+    return new StateFault(cause, detail, "", List.of());
   }
 
   /** Returns a fault that makes the checkpoints unusable. */
-  public static Fault ofCheckpoints(RepairCause cause, String detail) {
-    return new Fault(cause, detail, cause.name(), List.of());
+  public static StateFault ofCheckpoints(RepairCause cause, String detail) {
+    return new StateFault(cause, detail, cause.name(), List.of());
   }
 
   /** Returns the fault of a checkpoint that is needed, and contains a skipped command. */
-  public static Fault ofSkippedCheckpoint(long instance) {
+  public static StateFault ofSkippedCheckpoint(long instance) {
     return ofCheckpoints(
         RepairCause.SKIPPED_COMMAND,
         "the checkpoint of instance " + instance + " contains a skipped command");
   }
 
   /** Returns the fault of a file, which has this name in the newest checkpoint. */
-  public static Fault ofFile(String file, String detail) {
-    return new Fault(RepairCause.DAMAGED_FILE, detail, file, List.of());
+  public static StateFault ofFile(String file, String detail) {
+    return new StateFault(RepairCause.DAMAGED_FILE, detail, file, List.of());
   }
 
   /** Returns the fault of a replica whose digest differs from that of a majority. */
-  public static Fault ofDigest(long instance, List<Integer> majority) {
-    return new Fault(
+  public static StateFault ofDigest(long instance, List<Integer> majority) {
+    return new StateFault(
         RepairCause.DIFFERENT_STATE,
         "its state after instance " + instance + " differs from that of the nodes " + majority,
         RepairCause.DIFFERENT_STATE.name(),
@@ -46,13 +46,13 @@ public record Fault(RepairCause cause, String detail, String mark, List<Integer>
   }
 
   /** Returns the fault for which an earlier process has written a {@link #mark}. */
-  public static Fault ofMark(String mark) {
+  public static StateFault ofMark(String mark) {
     RepairCause cause =
         Arrays.stream(RepairCause.values())
             .filter(each -> each.name().equals(mark))
             .findFirst()
             .orElse(RepairCause.DAMAGED_FILE);
-    return new Fault(cause, "a repair has begun before the last start", mark, List.of());
+    return new StateFault(cause, "a repair has begun before the last start", mark, List.of());
   }
 
   /** Returns whether a bug or the hardware is the cause, and not an operator or a small disk. */

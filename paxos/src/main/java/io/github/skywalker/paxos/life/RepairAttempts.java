@@ -4,7 +4,7 @@ package io.github.skywalker.paxos.life;
  * Counts the failed attempts to repair a replica. An attempt has failed if one of its steps has, or
  * if the replica has a further defect within an hour. Rule H7.
  */
-final class Attempts {
+final class RepairAttempts {
 
   private static final int MAX_FAILED = 2;
   private static final long MEMORY_NANOS = 3_600_000_000_000L;
@@ -17,7 +17,7 @@ final class Attempts {
   private long changedAt;
 
   /** Notes the fault with which a rebuild begins. */
-  void begin(Fault fault, long nanos) {
+  void begin(StateFault fault, long nanos) {
     if (nanos - changedAt > MEMORY_NANOS) {
       failed = 0;
       isOnProbation = false;
@@ -29,7 +29,7 @@ final class Attempts {
   }
 
   /** Notes the end of a rebuild. */
-  void complete(Fault fault, long nanos) {
+  void complete(StateFault fault, long nanos) {
     if (fault.isDefect()) {
       changedAt = nanos;
     }
