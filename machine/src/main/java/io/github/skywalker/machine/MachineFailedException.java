@@ -32,7 +32,10 @@ final class MachineFailedException extends StateMachines.ExecutionFailedExceptio
 
   /** Returns the failure, with its commands from the value. */
   MachineFailure failure(List<Entry> entries, List<Verdict> verdicts) {
-    Commands all = Commands.of(entries, verdicts);
+    return failure(Commands.of(entries, verdicts));
+  }
+
+  MachineFailure failure(Commands all) {
     List<Command> found = new ArrayList<>();
     int number = 0;
     int counted = 0;

@@ -45,8 +45,9 @@ final class CommandsTest {
   @Test
   void aFailureAndASkipCountEachValueOfARunThatIsExecuted() {
     MachineFailure failure =
-        MachineFailure.of(1, 5, MACHINE, new IllegalStateException())
-            .at(List.of(2, 3, 4, 5), commands);
+        new MachineFailedException(
+                MachineFailure.of(1, 5, MACHINE, new IllegalStateException()), 2, 6)
+            .failure(commands);
     BitSet skipped = new BitSet();
     Skips.NONE.with(new Skip(5, 4, 6)).mark(5, commands.verdicts(), skipped);
 
