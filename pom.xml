@@ -87,6 +87,8 @@
     <japicmp.version>0.27.0</japicmp.version>
     <jcstress.version>0.16</jcstress.version>
     <jmh.version>1.37</jmh.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <testng.version>7.12.0</testng.version>
     <jline.version>4.5.0</jline.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.6.6</logback.version>

@@ -11,12 +11,11 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,7 +27,10 @@ public final class KafkaRelay implements FeedListener {
   private final Feeds feeds;
   private final Producer<String, byte[]> kafka;
   private final String topic;
-  private final Map<String, List<Future<?>>> unconfirmed = new HashMap<>();
+  private final CompletableFuture<Void> failed = new CompletableFuture<>();
+
+  /** For each group, completes when Kafka has confirmed all its records. */
+  private final Map<String, CompletableFuture<Void>> confirmed = new HashMap<>();
 
   private KafkaRelay(Feeds feeds, Producer<String, byte[]> kafka, String topic) {
     this.feeds = feeds;
@@ -46,11 +48,13 @@ public final class KafkaRelay implements FeedListener {
     settings.load(new StringReader(Files.readString(Path.of(arguments[3]))));
     settings.setProperty("acks", "all");
     settings.setProperty("enable.idempotence", "true");
+    settings.setProperty("max.in.flight.requests.per.connection", "1");
     try (var kafka =
             new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer());
         Client client = Client.connect(arguments[0])) {
       KafkaRelay relay = new KafkaRelay(client.feeds(), kafka, topic);
-      client.feeds().type(arguments[1]).forConsumer(topic).listen(relay).ended().join();
+      var subscription = client.feeds().type(arguments[1]).forConsumer(topic).listen(relay);
+      CompletableFuture.anyOf(subscription.ended(), relay.failed).join();
     }
   }
 
@@ -59,27 +63,38 @@ public final class KafkaRelay implements FeedListener {
     var record = new ProducerRecord<>(topic, event.group(), event.value());
     record.headers().add("key", event.key());
     record.headers().add("position", event.position().toString().getBytes(UTF_8));
-    unconfirmed.computeIfAbsent(event.group(), group -> new ArrayList<>()).add(kafka.send(record));
+    CompletableFuture<Void> stored = new CompletableFuture<>();
+    confirmed.merge(event.group(), stored, CompletableFuture::allOf);
+    var unused =
+        kafka.send(
+            record,
+            (place, failure) -> {
+              if (failure == null) {
+                stored.complete(null);
+              } else if (failed.completeExceptionally(failure)) {
+                kafka.close(Duration.ZERO); // No later record may follow the missing one.
+              }
+            });
+  }
+
+  /** Does not wait for Kafka, so that the records of all groups share its batches. */
+  @Override
+  public void onProgress(String group, FeedPosition position) {
+    CompletableFuture<Void> records = confirmed.get(group);
+    if (records != null) {
+      var unused =
+          records
+              .thenCompose(stored -> feeds.group(group).commit(topic, position))
+              .exceptionally(
+                  failure -> { // The next commit covers this one.
+                    System.err.println("Cannot commit " + group + ": " + failure.getMessage());
+                    return null;
+                  });
+    }
   }
 
   @Override
-  public void onProgress(String group, FeedPosition position) throws Exception {
-    List<Future<?>> records = unconfirmed.remove(group);
-    if (records == null) {
-      return;
-    }
-    for (Future<?> record : records) {
-      record.get(); // A failure ends the relay before the commit.
-    }
-    // A group without a majority must not delay the others, and the next commit covers this one.
-    var unused =
-        feeds
-            .group(group)
-            .commit(topic, position)
-            .exceptionally(
-                failure -> {
-                  System.err.println("Cannot commit " + group + ": " + failure.getMessage());
-                  return null;
-                });
+  public void onDeleted(String group) {
+    confirmed.remove(group);
   }
 }

@@ -18,6 +18,7 @@ public interface Effects {
   int MAX_OUTPUT_BYTES = 4 << 10;
 
   /** Drops events and takes no messages, as a group does below {@link FeedOptions#sinceVersion}. */
+  @SuppressWarnings("ClassInitializationDeadlock") // Only this field uses NoEffects.
   Effects NONE = new NoEffects();
 
   /**
@@ -40,6 +41,15 @@ public interface Effects {
    *     FeedOptions#sinceVersion}. The result is the same on all replicas.
    */
   boolean send(String group, byte[] command);
+
+  /**
+   * Like {@link #send(String, byte[])}. The message, and the later ones to that target, wait until
+   * the target has reached a {@linkplain StateMachine#version version}, and until the upgrade to
+   * format 5 is finalized. The default ignores the version, for test doubles.
+   */
+  default boolean send(String group, byte[] command, int requiredVersion) {
+    return send(group, command);
+  }
 
   /** Returns a mark for {@link #rollBack}. It is valid until the call of the machine returns. */
   int savepoint();

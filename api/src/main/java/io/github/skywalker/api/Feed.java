@@ -39,7 +39,9 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
    * Begins after the position that a named consumer has {@linkplain GroupFeed#commit committed}. A
    * new consumer is stored in each group at {@link FeedPosition#START}. If a group has deleted
    * events by then, the subscription ends with {@link FeedException.Reason#FELL_BEHIND}. To begin
-   * later, commit that position first.
+   * later, commit that position first. A managed group that was restored, recovered or created
+   * again since the last commit gives {@link FeedException.Reason#HISTORY_CHANGED}, until the next
+   * one.
    *
    * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
    */
@@ -54,4 +56,14 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
 
   /** Subscribes a listener. */
   FeedSubscription listen(FeedListener listener);
+
+  /**
+   * Keeps a copy of the state of each group. It reads the state in pages while it follows the
+   * events, so writers do not pause. If a group falls behind or has another history, only its copy
+   * is cleared and read again. The subscription has started when all first copies are complete. A
+   * first position that this feed names has no effect.
+   */
+  default FeedSubscription mirror(Mirror mirror) {
+    throw new UnsupportedOperationException("mirror");
+  }
 }

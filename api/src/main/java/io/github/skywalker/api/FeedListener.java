@@ -1,5 +1,8 @@
 package io.github.skywalker.api;
 
+import java.util.Optional;
+import java.util.Set;
+
 /**
  * Receives the events of a subscription, one call at a time. A call may block, and then delays only
  * this subscription. An exception ends the subscription.
@@ -18,6 +21,37 @@ public interface FeedListener {
 
   /**
    * Called in a subscription to a type when one of its groups was deleted, with its unread events.
+   * A named consumer also gets the deletions from the time when it was down, at least once, and
+   * before the events of a new group with that name.
    */
   default void onDeleted(String group) throws Exception {}
+
+  /**
+   * Called when one group cannot be followed, with {@code FELL_BEHIND}, {@code HISTORY_CHANGED} or
+   * {@code REFUSED}. The other groups of a type continue. Default: throws the error, which ends the
+   * whole subscription.
+   *
+   * @return the position after which the group continues, usually that of a {@linkplain
+   *     GroupFeed#query query}; a named consumer commits it. Empty leaves the group out, and ends a
+   *     subscription to a single group with the error.
+   */
+  default Optional<FeedPosition> onError(FeedException error) throws Exception {
+    throw error;
+  }
+
+  /**
+   * Called at the start of a named consumer of a type if groups may have disappeared without {@link
+   * #onDeleted}, as after a restore. Discard the data of all other groups than the given ones.
+   * Default: throws a {@link FeedException} with {@code HISTORY_CHANGED}, which ends this
+   * subscription. The next one continues in either case.
+   *
+   * @param present the names of the groups that exist
+   */
+  default void onUnknownDeletions(Set<String> present) throws Exception {
+    throw new FeedException(
+        FeedException.Reason.HISTORY_CHANGED,
+        "",
+        "The subscription has ended: the cluster was restored, or too many groups were deleted."
+            + " Discard the data of the groups that no longer exist, and subscribe again");
+  }
 }

@@ -45,7 +45,8 @@ public interface GroupFeed extends Feed {
   /**
    * Deletes the events up to a position on all replicas, except those that a named consumer has not
    * committed. Events are deleted in files of up to 4 MiB, so some before the position may stay. A
-   * subscriber without a name that still needs deleted events falls behind.
+   * subscriber without a name that still needs deleted events falls behind. Fails with {@link
+   * Status#CONFLICT} for a position of another history.
    */
   default CompletableFuture<Void> trim(FeedPosition upTo) {
     return CompletableFuture.failedFuture(new UnsupportedOperationException("trim"));

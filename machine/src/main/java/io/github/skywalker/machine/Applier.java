@@ -406,12 +406,7 @@ public final class Applier {
 
   /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
   public void trimEvents(long keptBytes) {
-    loop.execute(
-        () -> {
-          if (!stopped) {
-            feed().trimTo(keptBytes);
-          }
-        });
+    loop.execute(() -> feed().trimTo(keptBytes));
   }
 
   /** Returns the connection between the present machines and the feed. Thread: any. */
@@ -676,6 +671,14 @@ public final class Applier {
    */
   public long leastExecuted() {
     return machines.leastExecuted();
+  }
+
+  /**
+   * Returns whether all machines have stored the state of an instance, also one that must load a
+   * checkpoint for its feed. Must be called before the first value is added.
+   */
+  public boolean hasStored(long instance) {
+    return machines.hasStored(instance);
   }
 
   /**

@@ -59,7 +59,7 @@ public final class MachineFeed {
   private boolean hasStoredState;
 
   /** The instance of that state. */
-  private final long storedUpTo;
+  final long storedUpTo;
 
   /** The values up to this instance are in a feed that the last process has kept. Rule O2. */
   private long resumedAt;

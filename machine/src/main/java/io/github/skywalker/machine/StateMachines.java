@@ -171,6 +171,15 @@ final class StateMachines {
     return Collections.min(executedUpTo.values());
   }
 
+  /** See {@link Applier#hasStored}. */
+  boolean hasStored(long instance) {
+    return machines.keySet().stream()
+        .allMatch(
+            id ->
+                (id == feed.machineId() ? feed.storedUpTo : executedUpTo.getOrDefault(id, 0L))
+                    >= instance);
+  }
+
   /** See {@link Applier#heldUpTo}. Thread: any. */
   long heldUpTo() {
     return heldUpTo;

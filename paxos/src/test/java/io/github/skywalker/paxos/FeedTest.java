@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -198,6 +199,8 @@ class FeedTest {
         feed.commit("index", new FeedPosition(newest.number(), 7))::join);
     FeedPosition beyond = new FeedPosition(newest.number() + 1, 7);
     assertEquals(Reason.HISTORY_CHANGED, endOf(feed.after(beyond)));
+    assertThrows(CompletionException.class, feed.trim(beyond)::join);
+    assertThrows(CompletionException.class, feed.trim(new FeedPosition(newest.number(), 7))::join);
     assertEquals(
         Status.CONFLICT,
         ControlResult.ofFailure(
@@ -206,10 +209,9 @@ class FeedTest {
   }
 
   @Test
-  void aConsumerLearnsOfDeletedEventsInAGroupThatWasCreatedWhileItWasDown() throws Exception {
+  void aNewConsumerLearnsOfDeletedEvents() throws Exception {
     start(1, true);
     Feed consumer = client.feeds().type(EchoMachine.TYPE).forConsumer("index");
-    new Received(consumer).subscription.close();
     create("a", 1);
     propose("a", numbered("#" + "x".repeat(50_000), 1, 3));
     propose("a", List.of("deletes the oldest events"));
@@ -256,6 +258,30 @@ class FeedTest {
 
     cluster.catalog(0).deleteGroup("dead").join();
     Wait.seconds(30).until(() -> sends("s3", "dead", 1_000));
+  }
+
+  @Test
+  void theBacklogOfAWaitingSenderDoesNotKeepItsTargetFull() throws Exception {
+    nodeOptions = node -> node.maxBacklogBytes(1 << 20);
+    machines =
+        () ->
+            new EchoMachine() {
+              @Override
+              public byte[] execute(Execution execution) {
+                checkState(!text(execution.copyValue()).equals("throw"));
+                return super.execute(execution);
+              }
+            };
+    start(3, true);
+    List.of("stopped", "working", "target").forEach(name -> create(name, 3));
+    cluster.catalog(0).holdMessages(1, Duration.ofMinutes(5)).join();
+    Wait.seconds(30)
+        .until(() -> warns(0, "are paused") && warns(1, "are paused") && warns(2, "are paused"));
+    Wait.seconds(30).until(() -> !sends("stopped", "target", 60_000));
+    assertEquals(Status.HALTED, client.group("stopped").propose(bytes("throw")).join().status());
+    cluster.catalog(0).holdMessages(1, Duration.ZERO).join();
+
+    Wait.seconds(30).until(() -> sends("working", "target", 60_000));
   }
 
   @Test

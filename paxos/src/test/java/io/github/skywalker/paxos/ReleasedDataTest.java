@@ -166,7 +166,9 @@ class ReleasedDataTest {
       GroupCheckpoints kept =
           GroupCheckpoints.open(new FileDisk(), directory.resolve("node-" + id), CLEANED);
       GroupImage image =
-          IntactCheckpoint.find(kept, Skips.NONE, 0, instance -> true, members -> false).image();
+          IntactCheckpoint.find(
+                  kept, Skips.NONE, 0, instance -> IntactCheckpoint.Use.ALL, members -> false)
+              .image();
       assertNotNull(image);
       assertEquals(number("checkpoint." + id), image.instance());
       assertEquals(

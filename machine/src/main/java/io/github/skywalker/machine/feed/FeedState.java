@@ -15,11 +15,14 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +40,20 @@ public final class FeedState {
   private final ReceivedTable received;
   private final SpillStore messageStore;
   private final PendingEffects effects;
-  private final SortedMap<String, EventPosition> consumers = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, ConsumerPosition> consumers = new ConcurrentSkipListMap<>();
+
+  /** The consumers that the catalog knows. A new group may not have heard of them. Rule O10. */
+  private final Supplier<List<String>> expected;
+
+  /** The positions that hold events back. They are looked up only when events are old. */
+  private final Iterable<EventPosition> holders = this::heldPositions;
+
   private volatile Runnable onEvents = () -> {};
   private volatile Runnable onMessages = () -> {};
 
   /** Creates an empty state that counts towards no limit of a node. */
   public FeedState(@Nullable FeedFiles files) {
-    this(files, size -> {}, SpillStore.onHeap(), SpillStore.onHeap());
+    this(files, size -> {}, SpillStore.onHeap(), SpillStore.onHeap(), List::of);
   }
 
   /**
@@ -53,9 +63,15 @@ public final class FeedState {
    * @param onSent gets the size of each message that enters the backlog
    * @param results holds the events of a value until all machines have executed it
    * @param messages holds the commands of the backlog, and the outputs of received messages
+   * @param expected returns the consumers that hold all events until they have a position
    */
   public FeedState(
-      @Nullable FeedFiles files, LongConsumer onSent, SpillStore results, SpillStore messages) {
+      @Nullable FeedFiles files,
+      LongConsumer onSent,
+      SpillStore results,
+      SpillStore messages,
+      Supplier<List<String>> expected) {
+    this.expected = expected;
     this.sent = new SentTable(onSent, messages);
     this.received = new ReceivedTable(messages);
     this.messageStore = messages;
@@ -99,8 +115,7 @@ public final class FeedState {
   public void end(long instance, long millis, FeedOptions options) throws IOException {
     boolean hasEvents = effects.hasEvents();
     boolean hasMessages = effects.hasMessages();
-    events.trim(
-        options, millis, consumers.values()); // First, so that a large value stays complete.
+    events.trim(options, millis, holders); // First, so that a large value stays complete.
     effects.moveTo(events, instance, millis, options);
     if (hasEvents) {
       onEvents.run();
@@ -128,42 +143,67 @@ public final class FeedState {
 
   /** Returns the size of the events that {@link #trimTo} can free on the disk. */
   public long unheldBytes() {
-    return events.unheldBytes(consumers.values());
+    return events.unheldBytes(holders);
   }
 
   /** Deletes the oldest events that no consumer needs, until only this size remains. */
   public void trimTo(long bytes) {
-    events.giveUp(Long.MAX_VALUE, bytes, consumers.values());
+    events.giveUp(Long.MAX_VALUE, bytes, holders);
   }
 
   /** Deletes the events up to a number that no consumer needs, in whole segments. */
   public void trimUpTo(long number) {
-    events.giveUp(number, 0, consumers.values());
+    events.giveUp(number, 0, holders);
   }
 
   /* Consumers. */
 
   /** Returns the position of a consumer; null if it does not exist. */
   public @Nullable EventPosition consumer(String name) {
-    return consumers.get(name);
+    ConsumerPosition stored = consumers.get(name);
+    return stored == null ? null : stored.getPosition();
+  }
+
+  /** Returns the history in which a consumer has got its position; 0 if it is unknown. Rule O12. */
+  public long historyOf(String name) {
+    return consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance()).getHistory();
+  }
+
+  private Iterator<EventPosition> heldPositions() {
+    return positions().values().iterator();
+  }
+
+  private SortedMap<String, EventPosition> positions() {
+    SortedMap<String, EventPosition> all = new TreeMap<>();
+    expected.get().forEach(name -> all.put(name, EventPosition.getDefaultInstance()));
+    consumers.forEach((name, stored) -> all.put(name, stored.getPosition()));
+    return all;
   }
 
   /** Adds a consumer before the first event, if it is new and there is room. Rule O10. */
   public void register(ConsumerPosition consumer) {
-    if (!consumers.containsKey(consumer.getName())) {
+    ConsumerPosition before = consumers.get(consumer.getName());
+    if (before == null) {
       commit(consumer.toBuilder().setPosition(EventPosition.getDefaultInstance()).build());
+    } else if (before.getHistory() == 0) {
+      consumers.put(
+          consumer.getName(), before.toBuilder().setHistory(consumer.getHistory()).build());
     }
   }
 
-  /** Moves a consumer forward, or adds it. Ignores a position beyond the end. */
+  /**
+   * Moves a consumer forward, or adds it. The first position in another history may also move it
+   * back. Ignores a position beyond the end.
+   */
   public void commit(ConsumerPosition next) {
-    EventPosition before = consumers.get(next.getName());
+    ConsumerPosition before = consumers.get(next.getName());
     long number = next.getPosition().getNumber();
     if (number <= events.newest().getNumber()
         && (before == null
             ? consumers.size() < GroupFeed.MAX_CONSUMERS
-            : before.getNumber() <= number)) {
-      consumers.put(next.getName(), next.getPosition());
+            : before.getPosition().getNumber() <= number
+                || (before.getHistory() != 0 && before.getHistory() != next.getHistory()))) {
+      consumers.put(next.getName(), next);
     }
   }
 
@@ -177,7 +217,7 @@ public final class FeedState {
   /** Describes the state of this replica. */
   public FeedStatus status() {
     SortedMap<String, FeedPosition> positions = new TreeMap<>();
-    consumers.forEach((name, position) -> positions.put(name, read(position)));
+    positions().forEach((name, position) -> positions.put(name, read(position)));
     SortedMap<String, Integer> unanswered = sent.unanswered();
     while (unanswered.size() > MAX_SHOWN_TARGETS) {
       unanswered.remove(unanswered.lastKey());
@@ -204,8 +244,7 @@ public final class FeedState {
   /** Captures the state. The snapshot takes the directory of the whole checkpoint. */
   public Checkpoint.Snapshot capture() {
     FeedImage.Builder image = FeedImage.newBuilder();
-    consumers.forEach(
-        (name, position) -> image.addConsumersBuilder().setName(name).setPosition(position));
+    image.addAllConsumers(consumers.values());
     return events.capture(image, messages());
   }
 
@@ -260,7 +299,7 @@ public final class FeedState {
   private void restoreTables(FeedImage image, HeldMessages messages) {
     effects.clear();
     consumers.clear();
-    image.getConsumersList().forEach(each -> consumers.put(each.getName(), each.getPosition()));
+    image.getConsumersList().forEach(each -> consumers.put(each.getName(), each));
     sent.restore(messages);
     received.restore(messages);
     onEvents.run();

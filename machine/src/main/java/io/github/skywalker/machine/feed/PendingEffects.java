@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -22,7 +24,7 @@ final class PendingEffects implements Effects {
   private record Outbox(String target, PackedQueue commands) {}
 
   /** A message, and its index among all events and messages of the value. */
-  private record Message(int index, Outbox outbox, int length) {}
+  private record Message(int index, Outbox outbox, int length, int requiredVersion) {}
 
   private final SentTable sent;
   private final PendingEvents events;
@@ -71,6 +73,11 @@ final class PendingEffects implements Effects {
 
   @Override
   public boolean send(String group, byte[] command) {
+    return send(group, command, 0);
+  }
+
+  @Override
+  public boolean send(String group, byte[] command, int requiredVersion) {
     requireExecution();
     // UTF-8 would turn a single surrogate into "?", and so into the name of another group.
     boolean isSent =
@@ -79,13 +86,16 @@ final class PendingEffects implements Effects {
             && group.equals(new String(group.getBytes(UTF_8), UTF_8))
             && sent.reserve(group, command.length, full.contains(group));
     if (isSent) {
-      add(outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())), command);
+      add(
+          outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())),
+          command,
+          requiredVersion);
     }
     return isSent;
   }
 
-  private void add(Outbox outbox, byte[] command) {
-    messages.add(new Message(savepoint(), outbox, command.length));
+  private void add(Outbox outbox, byte[] command, int requiredVersion) {
+    messages.add(new Message(savepoint(), outbox, command.length, requiredVersion));
     looseBytes -= outbox.commands.looseBytes();
     outbox.commands.add(0, command.clone());
     looseBytes += outbox.commands.looseBytes();
@@ -127,12 +137,39 @@ final class PendingEffects implements Effects {
     if (hasEvents()) {
       events.passTo((key, value) -> log.append(instance, millis, key, value, options), log);
     }
+    Map<String, List<RequiredVersion>> required = requiredVersions();
     for (Outbox outbox : outboxes.values()) {
       if (!outbox.commands.isEmpty()) {
-        sent.add(outbox.target, instance, outbox.commands);
+        sent.add(
+            outbox.target,
+            instance,
+            outbox.commands,
+            required.getOrDefault(outbox.target, List.of()));
       }
     }
     clear();
+  }
+
+  /** Returns the requirements by target. Their numbers count the messages of this value from 1. */
+  private Map<String, List<RequiredVersion>> requiredVersions() {
+    if (messages.isEmpty() || messages.stream().allMatch(each -> each.requiredVersion <= 0)) {
+      return Map.of();
+    }
+    Map<String, List<RequiredVersion>> required = new TreeMap<>();
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Message message : messages) {
+      int number = counts.merge(message.outbox.target, 1, Integer::sum);
+      if (message.requiredVersion > 0) {
+        required
+            .computeIfAbsent(message.outbox.target, first -> new ArrayList<>())
+            .add(
+                RequiredVersion.newBuilder()
+                    .setFrom(number)
+                    .setVersion(message.requiredVersion)
+                    .build());
+      }
+    }
+    return required;
   }
 
   void clear() {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Checksum;
@@ -132,13 +133,25 @@ public final class SentTable {
     backlog.forEach((target, size) -> byTarget.merge(target, size, Long::sum));
   }
 
-  /** Takes the messages of one value out of a queue. */
-  synchronized void add(String target, long instance, PackedQueue messages) {
-    targets
-        .computeIfAbsent(
-            target, name -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()))
-        .waiting
-        .takeAll(messages, instance);
+  /**
+   * Takes the messages of one value out of a queue.
+   *
+   * @param required their requirements, whose numbers count these messages from 1
+   */
+  synchronized void add(
+      String name, long instance, PackedQueue messages, List<RequiredVersion> required) {
+    Target target =
+        targets.computeIfAbsent(
+            name, first -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()));
+    long before = target.state.getAnswered() + target.waiting.size();
+    for (RequiredVersion each : required) {
+      int count = target.state.getRequiredCount();
+      // A message with a lower version waits behind the earlier ones in any case.
+      if (count == 0 || target.state.getRequired(count - 1).getVersion() < each.getVersion()) {
+        target.state.addRequired(each.toBuilder().setFrom(before + each.getFrom()));
+      }
+    }
+    target.waiting.takeAll(messages, instance);
   }
 
   /** Changes the binding of a name, if it is the expected one. */
@@ -157,6 +170,7 @@ public final class SentTable {
           .state
           .clearBound()
           .clearStreams()
+          .clearRequired()
           .setAbandoned(target.state.getAnswered() + target.waiting.size());
       forgetIfUnused(target);
     }
@@ -186,6 +200,9 @@ public final class SentTable {
       noteUnverified(target.state, step);
     }
     target.state.setAnswered(step.getNumber());
+    if (target.waiting.isEmpty()) {
+      target.state.clearRequired();
+    }
     forgetIfUnused(target);
     MessageReply.Outcome outcome =
         step.getNumber() <= target.state.getAbandoned()

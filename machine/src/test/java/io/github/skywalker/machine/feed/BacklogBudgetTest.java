@@ -28,7 +28,8 @@ final class BacklogBudgetTest {
 
   /** Adds a group that tries to send messages in one value. Returns the size of their commands. */
   private long send(String target, int count, int bytes) throws IOException {
-    FeedState group = new FeedState(null, budget::onSent, SpillStore.onHeap(), SpillStore.onHeap());
+    FeedState group =
+        new FeedState(null, budget::onSent, SpillStore.onHeap(), SpillStore.onHeap(), List::of);
     groups.add(group);
     Effects effects = group.begin(marked);
     byte[] command = new byte[bytes];

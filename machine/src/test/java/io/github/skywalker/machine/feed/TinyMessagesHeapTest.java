@@ -64,7 +64,7 @@ final class TinyMessagesHeapTest {
       for (int group = 0; group < GROUPS; group++) {
         FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, group));
         FeedFiles files = new FeedFiles(events, new BlockCache(), damage -> {});
-        FeedState feed = new FeedState(files, size -> {}, store, store);
+        FeedState feed = new FeedState(files, size -> {}, store, store, List::of);
         Effects effects = feed.begin(FullTargets.NONE);
         for (int i = 0; i < MESSAGES; i++) {
           effects.send("target" + i % 20, new byte[8]);

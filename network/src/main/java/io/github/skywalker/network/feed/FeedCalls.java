@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import java.time.Duration;
@@ -15,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
 public interface FeedCalls {
   /** Takes the place of the group in a listing. */
   GroupKey ANY_NODE = GroupKey.of(Catalog.GROUP);
+
+  /** Occurs in the refusal of each call to a group without a feed. */
+  String NO_FEED = " has no feed";
 
   /** Makes a call. The future fails with a {@code NodeException}. */
   CompletableFuture<FeedAnswer> call(GroupKey group, FeedCall.Builder call);
@@ -40,6 +44,11 @@ public interface FeedCalls {
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalStateException("The answer of a node cannot be read", malformed);
     }
+  }
+
+  /** Tells the catalog of a change that concerns a named consumer. */
+  default CompletableFuture<FeedAnswer> changeConsumer(ConsumerChange.Builder change) {
+    return call(ANY_NODE, FeedCall.newBuilder().setConsumer(change));
   }
 
   /** Lists all pages of the groups of a type, or of all types if it is empty. */

@@ -9,6 +9,7 @@ import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
@@ -58,12 +59,21 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
 
   @Override
   public CompletableFuture<Void> removeConsumer(String consumer) {
-    return call(FeedCall.newBuilder().setRemove(checkConsumer(consumer))).thenAccept(answer -> {});
+    return call(FeedCall.newBuilder().setRemove(checkConsumer(consumer)))
+        .thenCompose(
+            removed ->
+                removed.getNeedsCatalog()
+                    ? feeds.calls.changeConsumer(
+                        ConsumerChange.newBuilder()
+                            .setConsumer(consumer)
+                            .setDetach(removed.getGroup().getId()))
+                    : CompletableFuture.completedFuture(removed))
+        .thenAccept(answer -> {});
   }
 
   @Override
   public CompletableFuture<Void> trim(FeedPosition upTo) {
-    return call(FeedCall.newBuilder().setTrim(upTo.number())).thenAccept(answer -> {});
+    return call(FeedCall.newBuilder().setTrim(FeedCodec.write(upTo))).thenAccept(answer -> {});
   }
 
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {

@@ -10,6 +10,7 @@ import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.Mirror;
 import io.github.skywalker.network.requests.GroupKey;
 import java.util.Map;
 import java.util.TreeMap;
@@ -122,6 +123,11 @@ class SelectedFeed implements Feed {
     queue.request(Long.MAX_VALUE);
     feeds.start(selection, queue, started);
     return new Handle(queue, started, queue.ended.copy());
+  }
+
+  @Override
+  public FeedSubscription mirror(Mirror mirror) {
+    return from(new Selection.OfMirror(requireNonNull(mirror, "mirror"))).listen(mirror);
   }
 
   private record Handle(

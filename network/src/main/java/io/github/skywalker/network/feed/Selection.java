@@ -2,6 +2,7 @@ package io.github.skywalker.network.feed;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.Mirror;
 import io.github.skywalker.network.requests.GroupKey;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -24,4 +25,7 @@ record Selection(@Nullable GroupKey group, String type, ByteString prefix, Start
   record After(SortedMap<String, FeedPosition> named, FeedPosition other) implements Start {}
 
   record OfConsumer(String name) implements Start {}
+
+  /** Begins at the position of the state that it reads. */
+  record OfMirror(Mirror mirror) implements Start {}
 }

@@ -35,7 +35,9 @@ final class SubscriberQueue implements Flow.Subscription {
   /** Completed on the executor, after the last call. */
   final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private final FeedListener listener;
+  /** Only a {@link Call} may use it. */
+  final FeedListener listener;
+
   private final Executor executor;
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
   private long bytes;
@@ -59,16 +61,20 @@ final class SubscriberQueue implements Flow.Subscription {
   }
 
   void add(String group, List<StoredEvent> events, EventPosition upTo) {
+    add(group, events, () -> listener.onProgress(group, FeedCodec.read(upTo)));
+  }
+
+  /** Adds events without a call for the progress. */
+  void add(String group, List<StoredEvent> events) {
+    add(group, events, () -> {});
+  }
+
+  private void add(String group, List<StoredEvent> events, Call then) {
     long size = OVERHEAD_BYTES;
     for (StoredEvent event : events) {
       size += OVERHEAD_BYTES + event.getKey().size() + event.getValue().size();
     }
-    add(
-        new Batch(
-            group,
-            events.iterator(),
-            () -> listener.onProgress(group, FeedCodec.read(upTo)),
-            size));
+    add(new Batch(group, events.iterator(), then, size));
   }
 
   void add(Call call) {

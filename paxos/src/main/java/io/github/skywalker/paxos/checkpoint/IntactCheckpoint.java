@@ -13,7 +13,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,15 +35,27 @@ public final class IntactCheckpoint {
    */
   public record Found(GroupImage image, @Nullable StateFault fault) {}
 
+  /** The parts of a checkpoint that a start needs. Only these are verified. */
+  public enum Use {
+    /** The machines keep their stored state. */
+    BUILT_IN,
+
+    /**
+     * A machine goes back from its intact state to the checkpoint, for its feed. It only links the
+     * immutable files, which it had in use, and which are verified in the background. Rule O2.
+     */
+    MUTABLE,
+
+    ALL
+  }
+
   private IntactCheckpoint() {}
 
   /**
    * Reads the built-in state of the newest usable checkpoint.
    *
    * @param logBeginsAfter the last instance that is deleted from the log
-   * @param isToBeLoaded returns whether a machine will load the files of the checkpoint of an
-   *     instance; only then are all files verified. The file with the executed requests is always
-   *     loaded
+   * @param use returns how the start uses the checkpoint of an instance
    * @param canFetch returns whether one of these members can send another state
    * @return null if there is no usable checkpoint
    */
@@ -51,7 +63,7 @@ public final class IntactCheckpoint {
       GroupCheckpoints checkpoints,
       Skips skips,
       long logBeginsAfter,
-      LongPredicate isToBeLoaded,
+      LongFunction<Use> use,
       Predicate<Membership> canFetch)
       throws IOException {
     List<Long> instances = checkpoints.instances();
@@ -66,10 +78,11 @@ public final class IntactCheckpoint {
         if (mark != null) {
           return new Found(image, StateFault.ofMark(mark));
         }
-        boolean all = isToBeLoaded.test(instance);
-        StateFault own = ownFault(checkpoints, manifest, skips, all);
+        Use used = use.apply(instance);
+        StateFault own = ownFault(checkpoints, manifest, skips, used != Use.BUILT_IN);
         // Earlier checkpoints may share a damaged immutable file.
-        StateFault fault = own == null && all ? sharedFault(checkpoints, manifest) : own;
+        StateFault fault =
+            own == null && used == Use.ALL ? sharedFault(checkpoints, manifest) : own;
         if (fault == null) {
           deleteSkipped(checkpoints, skips);
           return new Found(image, null);

@@ -109,6 +109,7 @@ public final class SetAside {
     }
     NodeDirectory.create(
         disk, staged, options.clusterName(), NODE_ID, dataId, BOOT_COUNT, Map.of());
+    checkpoints.suspect().linkInto(staged);
     disk.rename(staged, target);
     disk.syncDirectory(parent);
   }

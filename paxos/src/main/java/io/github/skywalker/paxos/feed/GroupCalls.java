@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.MachineFeed;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.FeedCodec;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.ConsumerPosition;
@@ -21,6 +22,7 @@ import io.github.skywalker.proto.FeedStep;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +40,10 @@ public final class GroupCalls {
     this.machine = group.applier().machineFeed();
     if (machine.machineId() == Entry.TOMBSTONE) {
       throw new IllegalArgumentException(
-          "group " + group.id() + " has no feed. Override StateMachine.feedOptions in its machine");
+          "group "
+              + group.id()
+              + FeedCalls.NO_FEED
+              + ". Override StateMachine.feedOptions in its machine");
     }
   }
 
@@ -58,10 +63,24 @@ public final class GroupCalls {
   /**
    * Serves a call that is no query. The future fails with {@link Status#CONFLICT} if a repetition
    * is useless.
+   *
+   * @param history is stored with the position of a consumer; 0 for none. Rule O12.
    */
-  public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
+  public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call, long history) {
+    return call(group, calls -> calls.serve(call, history));
+  }
+
+  /** Returns the history in which a consumer has got its position; 0 if it is unknown. */
+  public static CompletableFuture<Long> historyOf(Group group, String consumer) {
+    return call(
+        group,
+        calls -> calls.read(ReadConsistency.LINEARIZABLE, () -> calls.feed.historyOf(consumer)));
+  }
+
+  private static <T> CompletableFuture<T> call(
+      Group group, Function<GroupCalls, CompletableFuture<T>> call) {
     try {
-      return new GroupCalls(group).serve(call);
+      return call.apply(new GroupCalls(group));
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
@@ -70,18 +89,17 @@ public final class GroupCalls {
     }
   }
 
-  private CompletableFuture<FeedAnswer> serve(FeedCall call) {
+  private CompletableFuture<FeedAnswer> serve(FeedCall call, long history) {
     return switch (call.getCallCase()) {
       case STATUS -> read(ReadConsistency.LINEARIZABLE, () -> FeedCodec.write(feed.status()));
-      case REGISTER -> register(checkName(call.getRegister()));
-      case COMMIT -> commit(call.getCommit());
+      case REGISTER -> register(checkName(call.getRegister()), history);
+      case COMMIT -> commit(call.getCommit().toBuilder().setHistory(history).build());
       case REMOVE ->
           change(
               FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
               FeedAnswer::getDefaultInstance);
-      case TRIM ->
-          change(FeedStep.newBuilder().setTrim(call.getTrim()), FeedAnswer::getDefaultInstance);
-      case QUERY, LIST, CALL_NOT_SET ->
+      case TRIM -> trim(call.getTrim());
+      case QUERY, LIST, CONSUMER, CALL_NOT_SET ->
           throw new IllegalArgumentException("the kind of the call is unknown");
     };
   }
@@ -123,11 +141,14 @@ public final class GroupCalls {
     return Catalog.checkName("the name of a consumer", consumer);
   }
 
-  private CompletableFuture<FeedAnswer> register(String name) {
-    return read(ReadConsistency.LINEARIZABLE, () -> feed.consumer(name) != null)
+  private CompletableFuture<FeedAnswer> register(String name, long history) {
+    return read(
+            ReadConsistency.LINEARIZABLE,
+            () -> feed.consumer(name) != null && (history == 0 || feed.historyOf(name) != 0))
         .thenCompose(
             exists -> {
-              ConsumerPosition.Builder first = ConsumerPosition.newBuilder().setName(name);
+              ConsumerPosition.Builder first =
+                  ConsumerPosition.newBuilder().setName(name).setHistory(history);
               return exists
                   ? CompletableFuture.completedFuture(consumer(name))
                   : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name));
@@ -138,9 +159,7 @@ public final class GroupCalls {
     String name = checkName(next.getName());
     FeedPosition position =
         new FeedPosition(next.getPosition().getNumber(), next.getPosition().getChecksum());
-    EventCursor probe =
-        new EventCursor(FeedPoll.Watch.newBuilder().setAfter(next.getPosition()).build());
-    if (probe.read(feed.events(), event -> {}) == EventCursor.Stop.HISTORY_CHANGED) {
+    if (probe(next.getPosition()) == EventCursor.Stop.HISTORY_CHANGED) {
       return CompletableFuture.failedFuture(foreign(position));
     }
     return change(
@@ -152,6 +171,25 @@ public final class GroupCalls {
           }
           return consumer(name);
         });
+  }
+
+  /** Compares a position with the events that are in memory. */
+  private EventCursor.Stop probe(EventPosition position) {
+    return new EventCursor(FeedPoll.Watch.newBuilder().setAfter(position).build())
+        .read(feed.events(), event -> {});
+  }
+
+  /** A position from another history would delete events that nobody has read. */
+  private CompletableFuture<FeedAnswer> trim(EventPosition upTo) {
+    return read(ReadConsistency.LINEARIZABLE, () -> probe(upTo))
+        .thenCompose(
+            found -> {
+              if (found == EventCursor.Stop.HISTORY_CHANGED || found == EventCursor.Stop.AHEAD) {
+                throw foreign(new FeedPosition(upTo.getNumber(), upTo.getChecksum()));
+              }
+              return change(
+                  FeedStep.newBuilder().setTrim(upTo.getNumber()), FeedAnswer::getDefaultInstance);
+            });
   }
 
   private NodeException foreign(FeedPosition position) {

@@ -68,7 +68,7 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       }
       return call.hasQuery()
           ? query(group, call.build())
-          : GroupCalls.serve(group, call.build())
+          : GroupCalls.serve(group, call.build(), 0)
               .whenCompleteAsync((answer, failure) -> {}, resources.loops().callbacks());
     };
   }

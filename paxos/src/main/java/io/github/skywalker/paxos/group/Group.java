@@ -124,7 +124,8 @@ public final class Group {
                         new FeedDirectory(kept), resources.eventBlocks(), this::damaged),
                 services.limits().backlogs()::onSent,
                 services.limits().results(),
-                resources.storage().messages()),
+                resources.storage().messages(),
+                () -> services.facts().consumersOf(id)),
             lane,
             context.clock(),
             this::readFromLog,
@@ -176,10 +177,17 @@ public final class Group {
     GroupView view = view();
     long newest = kept == null ? 0 : kept.newest();
     long deleted = services.resources().storage().log().cleanedUpTo(id());
+    long now = context.clock().nanos();
+    MemberRoles roles = roles();
+    long witnesses =
+        roles.witnesses().stream()
+            .filter(node -> services.peers().grants().hears(node, now))
+            .count();
     return new Situation(
-        context.clock().nanos(),
+        now,
         kept != null && services.canRepair(),
-        roles().full(),
+        roles.full(),
+        roles.isFull(context.node()) ? view.membership().majority() - (int) witnesses : 0,
         view.chosenUpTo(),
         Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
         newest,
@@ -199,7 +207,9 @@ public final class Group {
         context.options(),
         this::view,
         services.peers().versions(),
-        () -> clock.nanos() - openedBy < 0);
+        () -> clock.nanos() - openedBy < 0,
+        services::facts,
+        newMachines::areAllUnused);
   }
 
   private Proposals createProposals() {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
@@ -286,6 +287,13 @@ public final class GroupOpener {
     opened.groupLoop().learnAgain(losses);
   }
 
+  private static IntactCheckpoint.Use useOf(Applier machines, long instance) {
+    if (machines.leastExecuted() >= instance) {
+      return IntactCheckpoint.Use.BUILT_IN;
+    }
+    return machines.hasStored(instance) ? IntactCheckpoint.Use.MUTABLE : IntactCheckpoint.Use.ALL;
+  }
+
   /**
    * Starts the replica from the newest intact checkpoint, if there is one.
    *
@@ -302,13 +310,12 @@ public final class GroupOpener {
       Group opened)
       throws IOException {
     boolean trusted = !kept.isLoading(); // Rule C6.
-    long held = opened.applier().leastExecuted();
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,
             opened.applier().skips(),
             store.cleanedUpTo(group.id()),
-            instance -> !trusted || held < instance,
+            instance -> trusted ? useOf(opened.applier(), instance) : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     String mark = kept.damagedFile();
     StateFault fault =

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the versions that a group has reached with those of the machines on its nodes. It
- * decides whether the versions can rise, and explains why they cannot. Rules U3, U5, U6.
+ * decides whether the versions can rise, and explains why they cannot. Rules U3, U5 to U7.
  *
  * <p>Thread: any.
  */
@@ -67,18 +67,25 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private final Supplier<GroupView> group;
   private final PeerVersions peers;
   private final BooleanSupplier isJustOpened;
+  private final Supplier<CatalogFacts> catalog;
+  private final BooleanSupplier isUnused;
 
   /**
    * Asks the machines of this node for their versions.
    *
    * @param isJustOpened whether other members may still be opening the group
+   * @param isUnused whether the machines have got no command yet
    */
   GroupVersions(
       int self,
       GroupOptions options,
       Supplier<GroupView> group,
       PeerVersions peers,
-      BooleanSupplier isJustOpened) {
+      BooleanSupplier isJustOpened,
+      Supplier<CatalogFacts> catalog,
+      BooleanSupplier isUnused) {
+    this.catalog = catalog;
+    this.isUnused = isUnused;
     this.self = self;
     this.options = options;
     this.supported = SupportedVersions.of(options.machines());
@@ -153,7 +160,9 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns the raise to the versions that all nodes have; null if none is possible now. */
   public @Nullable VersionRaise possibleRaise() {
     GroupView view = group.get();
-    if (!peers.hasFormat4() || !allMembersAreAhead(view)) {
+    if (isNew()) {
+      return firstRaise(view);
+    } else if (!peers.hasFormat4() || !options.autoRaiseVersions() || !allMembersAreAhead(view)) {
       return null;
     }
     Nodes nodes = nodes(view);
@@ -161,6 +170,42 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     return nodes.absent.isEmpty() && !view.versions().covers(lowest)
         ? new VersionRaise(view.membership().version(), lowest)
         : null;
+  }
+
+  /**
+   * Returns whether this is a managed group without versions and commands, whose machines have
+   * versions.
+   */
+  public boolean isNew() {
+    return !supported.isNone()
+        && isUnused.getAsBoolean()
+        && group.get().versions().isNone()
+        && catalog.get().knowsVersions(options.id());
+  }
+
+  private @Nullable VersionRaise firstRaise(GroupView view) {
+    Nodes nodes = nodes(view);
+    MachineVersions first = firstVersions(nodes);
+    return first.isNone() || nodes.absent.stream().anyMatch(node -> isComing(node, nodes))
+        ? null
+        : new VersionRaise(view.membership().version(), first);
+  }
+
+  /** A member that has not reported counts with its last versions for the type. Rule U7. */
+  private MachineVersions firstVersions(Nodes nodes) {
+    CatalogFacts facts = catalog.get();
+    MachineVersions first = nodes.lowest();
+    for (int node : nodes.absent) {
+      boolean isSilent = !nodes.supported.containsKey(node) && !isComing(node, nodes);
+      MachineVersions last = isSilent ? facts.lastVersions(node, options.id()) : null;
+      first = last == null ? first : first.min(last);
+    }
+    return options.autoRaiseVersions() ? first : first.min(facts.reachedInType(options.id()));
+  }
+
+  /** Returns whether a member is about to open the group, and to report its versions. */
+  private boolean isComing(int node, Nodes nodes) {
+    return isJustOpened.getAsBoolean() && peers.isUp(node) && !nodes.supported.containsKey(node);
   }
 
   /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
@@ -199,17 +244,13 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns the versions that the group reaches soon, without an operator. */
   private MachineVersions expected(GroupView view) {
-    if (!options.autoRaiseVersions() || !peers.hasFormat4()) {
+    if (isNew()) {
+      return firstVersions(nodes(view));
+    } else if (!options.autoRaiseVersions() || !peers.hasFormat4()) {
       return view.versions();
     }
     Nodes nodes = nodes(view);
-    boolean areAllComing =
-        nodes.absent.stream()
-            .allMatch(
-                node ->
-                    isJustOpened.getAsBoolean()
-                        && peers.isUp(node)
-                        && !nodes.supported.containsKey(node));
+    boolean areAllComing = nodes.absent.stream().allMatch(node -> isComing(node, nodes));
     return areAllComing ? view.versions().max(nodes.lowest()) : view.versions();
   }
 
@@ -264,9 +305,17 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
             + refusal;
   }
 
-  /** Returns why the first proposal to a group must wait, so that it can emit; otherwise null. */
+  /**
+   * Returns why the first command of a group must wait, so that it runs in the first version, and
+   * can emit; otherwise null.
+   */
   @Override
-  public @Nullable String feedRefusal(int machine) {
+  public @Nullable String firstRefusal(int machine) {
+    if (isNew() && awaitsFirstRaise()) {
+      return "the new group "
+          + options.id()
+          + " is about to rise to its first version, so try again";
+    }
     int since = feedVersions.getOrDefault(machine, 0);
     return since > 0 && expected(group.get()).get(machine) >= since
         ? refusal(machine, since)

@@ -15,6 +15,8 @@ import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.disk.SpillStore;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,6 +25,7 @@ import java.util.function.LongSupplier;
  * @param changes receives the changes in groups that concern the whole node
  * @param results counts the results of proposals
  * @param probe watches each step in tests
+ * @param catalog set once by a managed node, because its catalog is one of these groups
  */
 public record NodeServices(
     NodeResources resources,
@@ -30,7 +33,8 @@ public record NodeServices(
     Limits limits,
     GroupChanges changes,
     ResultCounter results,
-    Probe probe) {
+    Probe probe,
+    AtomicReference<CatalogFacts> catalog) {
 
   /** Returns the services for a group whose requests other groups must not crowd out. */
   public NodeServices withOwnQuotas(GroupOptions group) {
@@ -44,7 +48,11 @@ public record NodeServices(
             limits.backlogs,
             limits.elections,
             limits.tailShare);
-    return new NodeServices(resources, peers, own, changes, results, probe);
+    return new NodeServices(resources, peers, own, changes, results, probe, catalog);
+  }
+
+  CatalogFacts facts() {
+    return Objects.requireNonNull(catalog.get());
   }
 
   /** Returns whether all nodes answer surveys and requests for a state, as from format 4 on. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The options do not name a machine of the group: an exception.
  *   <li>The machine is new, and a member does not have it: UNAVAILABLE.
  *   <li>The group has not reached the version that the proposal requires, or is new and about to
- *       reach that of its feed: UNAVAILABLE.
+ *       reach its first one: UNAVAILABLE.
  *   <li>The machine or the request id needs the time of the group, which has none yet: UNAVAILABLE.
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
@@ -58,8 +58,8 @@ public final class ProposalCheck {
   interface VersionCheck {
     @Nullable String refusal(int machine, int required);
 
-    /** See {@link GroupVersions#feedRefusal}. */
-    default @Nullable String feedRefusal(int machine) {
+    /** See {@link GroupVersions#firstRefusal}. */
+    default @Nullable String firstRefusal(int machine) {
       return null;
     }
   }
@@ -199,7 +199,7 @@ public final class ProposalCheck {
     String notReached =
         how.requiredVersion() == 0 ? null : versions.refusal(machine, how.requiredVersion());
     if (notReached == null && newMachines.areAllUnused()) {
-      notReached = versions.feedRefusal(machine);
+      notReached = versions.firstRefusal(machine);
     }
     if (notReached != null) {
       return ProposeResult.of(Status.UNAVAILABLE, notReached);

@@ -172,7 +172,11 @@ final class RebuildSteps {
     }
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
-            kept, skips, logBeginsAfter(), instance -> true, services::canFetchState);
+            kept,
+            skips,
+            logBeginsAfter(),
+            instance -> IntactCheckpoint.Use.ALL,
+            services::canFetchState);
     StateFault fault = found == null ? null : found.fault();
     if (fault != null) {
       task.end(new LifeEvent.StateUnusable(task.ticket, fault));

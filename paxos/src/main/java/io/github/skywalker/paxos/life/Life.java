@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  *                     +-- any state               damage, a different digest, a skip, no room
  *
  * any state --&gt; ENDED                             the core halts, or two repairs have failed
+ *                                                 and the group needs no vote of this replica
  * </pre>
  *
  * <p>Not thread-safe.
  */
 public final class Life {
 
-  private static final long MAX_PAUSE_NANOS = 2_000_000_000L;
-
   private final Setup setup;
   private final Output out = new Output();
   private final RepairAttempts attempts = new RepairAttempts();
+  private final Polls polls;
   private Skips skips;
   private LifeView view;
 
@@ -56,10 +56,6 @@ public final class Life {
   /** The states up to this instance were replaced, so their faults no longer count. */
   private long replacedUpTo;
 
-  /* The surveys. */
-  private long pollTicket = Output.NO_TICKET;
-  private long pauseNanos;
-
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
   private LifeEvent.@Nullable RoomLacked claim;
 
@@ -70,6 +66,7 @@ public final class Life {
    */
   public Life(Setup setup, Skips skips) {
     this.setup = setup;
+    this.polls = new Polls(setup, out);
     this.skips = skips;
     this.view = snapshot();
   }
@@ -111,7 +108,7 @@ public final class Life {
     Invariant.check(
         rebuild == null || hasStarted == (rebuild.step() != Step.DEFERRED) || endReason != null,
         "A rebuild and the start of the replica disagree");
-    Invariant.check(claim == null || pollTicket != Output.NO_TICKET, "A claim has no survey");
+    Invariant.check(claim == null || polls.areRunning(), "A claim has no survey");
   }
 
   private LifeView snapshot() {
@@ -127,7 +124,9 @@ public final class Life {
         failedAt,
         state == State.WAITING && wait != null && wait.failsOnMajority(),
         needsMachines,
-        state == State.ENDED || (needsMachines && setup.origin() != Setup.Origin.TYPE),
+        state == State.ENDED
+            || isAt(Step.GIVEN_UP)
+            || (needsMachines && setup.origin() != Setup.Origin.TYPE),
         state == State.REBUILDING && rebuild != null ? rebuild.wanted() : 0,
         claim != null,
         hasTold,
@@ -232,7 +231,7 @@ public final class Life {
       if (isKnown || isOfFormerState) {
         return;
       }
-      String obstacle = obstacle();
+      String obstacle = setup.whyNoFetch(now);
       if (obstacle == null || !hasStarted) { // The opening reports only faults that it can repair.
         warning = null;
         repair(fault);
@@ -241,18 +240,6 @@ public final class Life {
         warning = fault.detail() + ". " + obstacle;
         out.add(new LifeEffect.Warn(warning));
       }
-    }
-
-    /** Returns why no state can be fetched, and the remedy; null if one can. Rule H2. */
-    private @Nullable String obstacle() {
-      if (!setup.hasCheckpoints()) {
-        return "The machines have no checkpoints, so no member can repair it. Replace this node";
-      } else if (now.hasSourceFor(setup.node())) {
-        return null;
-      }
-      return now.fullMembers().stream().allMatch(node -> node == setup.node())
-          ? "No other member can repair it. Restore a backup"
-          : "Finalize the upgrade, so that another member repairs it, or replace this node";
     }
 
     /** Rule K4. */
@@ -317,7 +304,7 @@ public final class Life {
           && now.hasFormat()
           && claim == null
           && (rebuild == null || isAt(Step.FETCHING))) {
-        poll();
+        polls.begin();
         claim = event; // The answers of this replica show it before its own survey begins.
       }
     }
@@ -326,8 +313,8 @@ public final class Life {
     public void spaceNeeded() {
       if (rebuild != null) {
         rebuild.refresh(skips, now);
-      } else if (hasStarted && now.hasFormat() && pollTicket == Output.NO_TICKET) {
-        poll();
+      } else if (hasStarted && now.hasFormat() && !polls.areRunning()) {
+        polls.begin();
       }
     }
 
@@ -348,7 +335,7 @@ public final class Life {
         wait = null;
       }
       if (attempts.areUsedUp()) { // Rule H7.
-        end(fault.detail() + ". Two earlier repairs of this replica have failed");
+        present.giveUp(fault.detail() + ". Two earlier repairs of this replica have failed", true);
       } else if (isNews) {
         out.add(new LifeEffect.Report(fault));
       }
@@ -368,9 +355,12 @@ public final class Life {
 
     private void stepBegan() {
       claim = null;
-      pollTicket = Output.NO_TICKET;
-      if (wait != null || isAt(Step.FETCHING) || isAt(Step.AWAITING_MACHINES)) {
-        poll();
+      polls.end();
+      if (wait != null
+          || isAt(Step.FETCHING)
+          || isAt(Step.AWAITING_MACHINES)
+          || isAt(Step.GIVEN_UP)) {
+        polls.begin();
       }
       if (isAt(Step.AWAITING_MACHINES) && setup.origin() != Setup.Origin.TYPE) {
         tell(Objects.requireNonNull(rebuild).describe());
@@ -458,10 +448,13 @@ public final class Life {
     private void retry(String reason) {
       attempts.fail(now.nanos());
       if (attempts.areUsedUp()) {
-        end(
-            Objects.requireNonNull(rebuild).fault().detail()
+        Rebuild failed = Objects.requireNonNull(rebuild);
+        failed.giveUp(
+            failed.fault().detail()
                 + ", and two repairs of this replica have failed. The last one: "
-                + reason);
+                + reason,
+            false);
+        proceed();
       } else {
         out.add(new LifeEffect.Warn("a repair has failed, and is tried once more: " + reason));
         proceed();
@@ -471,22 +464,14 @@ public final class Life {
     /* Surveys. */
 
     /** Begins a series of surveys. The answers to an earlier series no longer count. */
-    private void poll() {
-      pollTicket = out.newTicket();
-      pauseNanos = setup.retryNanos();
-      out.add(new LifeEffect.AskReplicas(pollTicket));
-    }
-
     @Override
     public void tick(long ticket) {
-      if (ticket == pollTicket) {
-        out.add(new LifeEffect.AskReplicas(pollTicket));
-      }
+      polls.tick(ticket);
     }
 
     @Override
     public void surveyed(LifeEvent.Surveyed event) {
-      if (event.ticket() != pollTicket) {
+      if (!polls.awaits(event.ticket())) {
         return;
       }
       Survey survey = event.survey();
@@ -501,16 +486,23 @@ public final class Life {
         } else if (wait.isConfirmed()) {
           tell(wait.reason());
         }
+      } else if (rebuild != null
+          && isAt(Step.GIVEN_UP)
+          && Polls.runningMembers(survey, now).size() >= now.neededFullMembers()) {
+        end(rebuild.describe()); // Rule H7.
+        return;
       } else if (rebuild != null) {
+        if (isAt(Step.GIVEN_UP)) {
+          tell(rebuild.describe());
+        }
         rebuild.ask(survey, now);
-        handOver(survey);
+        polls.handOver(survey, now);
       } else {
-        askForSmallerState(survey);
-        pollTicket = Output.NO_TICKET;
+        polls.askForSmallerState(survey, now);
+        polls.end();
         return;
       }
-      out.add(new LifeEffect.SetTimer(pollTicket, now.nanos() + pauseNanos));
-      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+      polls.repeatLater(now);
     }
 
     /** Rule H5. */
@@ -532,31 +524,6 @@ public final class Life {
           .deleteFirst();
       proceed();
       return true;
-    }
-
-    /** A master that executes nothing would hold up proposals and wake-ups. Rule H6. */
-    private void handOver(Survey survey) {
-      if (now.leads()) {
-        survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).stream()
-            .filter(now.fullMembers()::contains)
-            .findFirst()
-            .ifPresent(node -> out.add(new LifeEffect.HandOver(node)));
-      }
-    }
-
-    /**
-     * The disk has no space to execute the log up to a deletion, but a checkpoint from after that
-     * deletion may fit. The member offers its newest one, and takes a later one for the next time.
-     */
-    private void askForSmallerState(Survey survey) {
-      List<Integer> ahead = survey.nodes(answer -> answer.holds(now.chosenUpTo() + 1));
-      if (!ahead.isEmpty()) {
-        int node = ahead.get((int) (pollTicket % ahead.size()));
-        out.add(new LifeEffect.AskForState(node, now.chosenUpTo() + 1));
-        out.add(
-            new LifeEffect.AskForState(
-                node, Objects.requireNonNull(survey.answers().get(node)).appliedUpTo()));
-      }
     }
   }
 }

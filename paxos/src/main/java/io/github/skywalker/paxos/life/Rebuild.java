@@ -5,6 +5,7 @@ import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Invariant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one remedy for a fault of the state: the replica gets an intact state, and starts its
@@ -28,7 +29,10 @@ final class Rebuild {
     AWAITING_MACHINES,
     STARTING,
     LOADING,
-    COMPLETE
+    COMPLETE,
+
+    /** Too many attempts have failed. The replica votes for as long as its group needs that. */
+    GIVEN_UP
   }
 
   private enum Machines {
@@ -63,6 +67,9 @@ final class Rebuild {
   private long wanted;
 
   private int requests;
+
+  /** Why no further attempt is made; null while attempts are left. */
+  private @Nullable String givenUp;
 
   Rebuild(Setup setup, Output out, StateFault first) {
     this.setup = setup;
@@ -144,6 +151,25 @@ final class Rebuild {
     hasAdopted = true;
   }
 
+  /**
+   * Notes that no further attempt is made. Rule H7.
+   *
+   * @param storesMarks whether the marks are still written, so that a restart does not use the
+   *     state
+   */
+  void giveUp(String reason, boolean storesMarks) {
+    givenUp = reason;
+    if (mustPreserve) {
+      mustPreserve = false;
+      out.add(new LifeEffect.StopMachines());
+    }
+    if (!storesMarks) {
+      mustKeepSuspect = false;
+      mustMarkMachines = false;
+      unstoredMark = "";
+    }
+  }
+
   void machinesCreated() {
     machines = Machines.NEW;
   }
@@ -167,6 +193,8 @@ final class Rebuild {
       begin(Step.PRESERVING, new LifeEffect.Preserve(ticket));
     } else if (mustKeepSuspect || mustMarkMachines || !unstoredMark.isEmpty()) {
       begin(Step.STORING, store(ticket, skips));
+    } else if (givenUp != null) {
+      step = Step.GIVEN_UP;
     } else if (mustDelete && !needsMachines) {
       Invariant.check(isMarked, "A state is deleted, and its checkpoints are not marked");
       begin(Step.DELETING, new LifeEffect.DeleteState(ticket, machines != Machines.NEW));
@@ -200,7 +228,7 @@ final class Rebuild {
    * log could otherwise never be cleaned.
    */
   void refresh(Skips skips, Situation now) {
-    if (step == Step.AWAITING_MACHINES
+    if ((step == Step.AWAITING_MACHINES || step == Step.GIVEN_UP)
         && !mustDelete
         && wanted == 0
         && now.chosenUpTo() > now.newestCheckpoint()) {
@@ -253,7 +281,7 @@ final class Rebuild {
         step = Step.COMPLETE;
         return;
       }
-      case DEFERRED, FETCHING, AWAITING_MACHINES, COMPLETE ->
+      case DEFERRED, FETCHING, AWAITING_MACHINES, COMPLETE, GIVEN_UP ->
           throw new Invariant.Breach("A rebuild has an answer in the step " + step);
     }
     advance(skips, now);
@@ -261,18 +289,20 @@ final class Rebuild {
 
   /** Describes the fault and the progress, for reports. */
   String describe() {
-    return fault.detail()
-        + switch (step) {
-          case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING ->
-              mustFetch
-                  ? ". The machines wait for a checkpoint of another member"
-                  : ". The machines have stopped";
-          case AWAITING_MACHINES ->
-              ". Group "
-                  + setup.group()
-                  + " needs new machines on this node. A managed group gets them by itself. For a"
-                  + " static group, restart the node";
-          case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";
-        };
+    return givenUp != null
+        ? givenUp
+        : fault.detail()
+            + switch (step) {
+              case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING, GIVEN_UP ->
+                  mustFetch
+                      ? ". The machines wait for a checkpoint of another member"
+                      : ". The machines have stopped";
+              case AWAITING_MACHINES ->
+                  ". Group "
+                      + setup.group()
+                      + " needs new machines on this node. A managed group gets them by itself. For"
+                      + " a static group, restart the node";
+              case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";
+            };
   }
 }

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.life;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The properties of a replica that never change.
  *
@@ -23,5 +25,17 @@ public record Setup(
     PROGRAM,
     /** The library, for the catalog. A node cannot work without it, so a failure ends it. */
     LIBRARY
+  }
+
+  /** Returns why no state can be fetched, and the remedy; null if one can. Rule H2. */
+  @Nullable String whyNoFetch(Situation now) {
+    if (!hasCheckpoints) {
+      return "The machines have no checkpoints, so no member can repair it. Replace this node";
+    } else if (now.hasSourceFor(node)) {
+      return null;
+    }
+    return now.fullMembers().stream().allMatch(member -> member == node)
+        ? "No other member can repair it. Restore a backup"
+        : "Finalize the upgrade, so that another member repairs it, or replace this node";
   }
 }

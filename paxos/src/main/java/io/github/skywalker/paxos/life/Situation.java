@@ -8,6 +8,8 @@ import java.util.List;
  * @param nanos the time by the monotonic clock
  * @param hasFormat whether all nodes answer surveys and requests for a state, as from format 4 on
  * @param fullMembers the members that are no witnesses, with this node if it is one of them
+ * @param neededFullMembers the other full members that a majority needs beside the running
+ *     witnesses; 0 if this node is no member
  * @param chosenUpTo the last instance that this node knows to be chosen
  * @param heldUpTo the last instance in the machines or the checkpoints, or deleted from the log
  * @param newestCheckpoint the instance of the newest checkpoint; 0 if there is none
@@ -18,6 +20,7 @@ public record Situation(
     long nanos,
     boolean hasFormat,
     List<Integer> fullMembers,
+    int neededFullMembers,
     long chosenUpTo,
     long heldUpTo,
     long newestCheckpoint,

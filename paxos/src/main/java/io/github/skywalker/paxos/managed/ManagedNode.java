@@ -29,6 +29,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.FactsInCatalog;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Layouts;
 import io.github.skywalker.paxos.managed.catalog.Members;
@@ -188,6 +189,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.machine =
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
+    groups.use(new FactsInCatalog(view));
     this.nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
     this.server = new RequestServer(resources, view, nearest, feedRequests);
@@ -236,7 +238,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             view,
             tasks,
             access,
-            new SizeReports(options, view, groups, tasks, access));
+            new SizeReports(options, view, groups, tasks, access),
+            typeVersions);
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {

@@ -5,21 +5,24 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.SizeReports;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.moves.TypeVersions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.proto.TypeMachines;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the row of this node in the catalog up to date: its address, its zone, and whether its disk
- * has room for further replicas. It passes each measurement of the disk to {@link SizeReports}.
- * Rule G14.
+ * Keeps the row of this node in the catalog up to date: its address, its zone, the versions of its
+ * machines, and whether its disk has room for further replicas. It passes each measurement of the
+ * disk to {@link SizeReports}. Rule G14.
  *
  * <p>Thread: management loop.
  */
@@ -33,6 +36,7 @@ final class Registration {
   private final Tasks tasks;
   private final CatalogAccess catalog;
   private final SizeReports sizes;
+  private final TypeVersions versions;
   private @Nullable Long measuredAt;
 
   /** Thread: any. */
@@ -44,7 +48,9 @@ final class Registration {
       ClusterView view,
       Tasks tasks,
       CatalogAccess catalog,
-      SizeReports sizes) {
+      SizeReports sizes,
+      TypeVersions versions) {
+    this.versions = versions;
     this.resources = resources;
     this.self = self;
     this.view = view;
@@ -70,9 +76,23 @@ final class Registration {
           "Reporting the free space to the catalog",
           () -> catalog.submit(CatalogCommand.newBuilder().setSpace(space)));
     } else {
-      tasks.settled(Tasks.REGISTER);
+      reportMachines(row);
     }
     return row != null;
+  }
+
+  private void reportMachines(CatalogNode row) {
+    List<TypeMachines> changed = view.hasFormat5() ? versions.unreported(row) : List.of();
+    if (changed.isEmpty()) {
+      tasks.settled(Tasks.REGISTER);
+      return;
+    }
+    CatalogNode.Builder machines =
+        CatalogNode.newBuilder().setMember(self.getMember()).addAllTypes(changed);
+    tasks.run(
+        Tasks.REGISTER,
+        "Reporting the versions of machines to the catalog",
+        () -> catalog.submit(CatalogCommand.newBuilder().setMachines(machines)));
   }
 
   private boolean isCurrent(CatalogNode row) {

@@ -89,8 +89,7 @@ public final class HealthCheck {
   }
 
   private static final String BROKEN =
-      "the group is broken on all its running members, so a restart of this node does not help. The"
-          + " status of the members has the cause";
+      "the group is broken on all its running members. The status of the members has the cause";
 
   private static final String NO_GROUPS =
       "this witness has no groups yet. It opens them when a full node with groups is connected, and"
@@ -316,7 +315,7 @@ public final class HealthCheck {
 
   /**
    * Returns the first problem that keeps the node from being ready; null if there is none. Its kind
-   * is {@link Kind#HALTED} only if waiting cannot help.
+   * is {@link Kind#STOPPED} only if waiting cannot help.
    */
   @Nullable Finding first() {
     // Read first: the groups that the start of a managed node opens or gives up are then complete.

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.GroupWriter;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.NodeServices;
@@ -62,6 +63,11 @@ public final class ManagedRegistry implements HostedGroups {
     this.resources = services.resources();
     this.loops = resources.loops();
     this.peers = peers;
+  }
+
+  @Override
+  public void use(CatalogFacts facts) {
+    services.catalog().set(facts);
   }
 
   @Override

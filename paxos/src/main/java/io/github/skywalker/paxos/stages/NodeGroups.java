@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.stages;
 
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -9,6 +10,7 @@ import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
+import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.CatchUpServer;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
@@ -25,6 +27,7 @@ import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -78,7 +81,8 @@ public final class NodeGroups {
             limits(),
             new Changes(),
             new ResultCounter(options.observer()),
-            probe);
+            probe,
+            new AtomicReference<>(CatalogFacts.NONE));
     this.space = new VolumeKeeper(services, open);
     this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas);
@@ -135,11 +139,25 @@ public final class NodeGroups {
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),
-            Collections2.transform(open.values(), group -> group.applier().feed().sent()),
+            Collections2.transform(
+                Collections2.filter(open.values(), this::canSend),
+                group -> group.applier().feed().sent()),
             resources.loops().ofHeartbeats(),
             full -> peers.shortages.setFullTargets(resources.nodeId(), full)),
         new ElectionLimit(options.maxContendingGroups()),
         () -> MAX_TAIL_BYTES / Math.max(1, Math.max(options.groups().size(), open.size())));
+  }
+
+  /** The backlog of a group that can neither add nor deliver messages fills no target. Rule O9. */
+  private boolean canSend(Group group) {
+    long now = resources.clock().nanos();
+    Membership membership = group.view().membership();
+    long heard =
+        membership.members().stream()
+            .map(Member::nodeId)
+            .filter(node -> node == resources.nodeId() || peers.grants.hears(node, now))
+            .count();
+    return !group.life().view().isStopped() && heard >= membership.majority();
   }
 
   private void start() throws IOException {

@@ -53,7 +53,8 @@ public final class VersionRaiser {
   }
 
   private static boolean mustWatch(Group group) {
-    return group.versions().canRise() && group.options().autoRaiseVersions();
+    return group.versions().canRise()
+        && (group.options().autoRaiseVersions() || group.versions().isNew());
   }
 
   /** Raises the versions that can rise. Called after each heartbeat. */

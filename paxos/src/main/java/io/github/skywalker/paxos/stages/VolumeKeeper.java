@@ -297,7 +297,7 @@ final class VolumeKeeper {
     boolean canRelease = space.mayDelete() && !applier.isStopped();
     return new GroupUsage.Freeable(
         canRelease ? space.obsoleteBytes() : 0,
-        canRelease ? applier.feed().unheldBytes() : 0,
+        space.mayDelete() || applier.isStopped() ? applier.feed().unheldBytes() : 0,
         space.hasSuspect());
   }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.function.Executable;
 
 /** Calls that the tests of managed backups and recoveries share. */
-final class ManagedCalls {
+public final class ManagedCalls {
 
   private ManagedCalls() {}
 
@@ -37,7 +37,8 @@ final class ManagedCalls {
   }
 
   /** Like {@link ManagedRestore#of}, but the seed of the test determines the ids of the nodes. */
-  static ManagedRestore restoreOf(Path backup, List<ManagedRestore.Host> hosts) throws IOException {
+  public static ManagedRestore restoreOf(Path backup, List<ManagedRestore.Host> hosts)
+      throws IOException {
     String random = HexFormat.of().toHexDigits(TestBed.current().world().seed());
     return ManagedRestore.read(backup, hosts, random, null);
   }

@@ -54,7 +54,7 @@ final class LifeTest {
   /** Steps the life, and compares its state and the names of its effects. */
   private List<LifeEffect> expect(LifeEvent event, State state, String names) {
     List<LifeEffect> effects =
-        life.step(event, new Situation(nanos, hasFormat, members, CHOSEN, 9, 5, leads, false));
+        life.step(event, new Situation(nanos, hasFormat, members, 2, CHOSEN, 9, 5, leads, false));
     for (LifeEffect effect : effects) {
       if (effect instanceof LifeEffect.AskReplicas ask) {
         surveyTicket = ask.ticket();
@@ -223,7 +223,8 @@ final class LifeTest {
       expect(NO_ROOM, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());
       life.step(
-          answers(HEALTHY, doubtful), new Situation(0, true, members, CHOSEN, 9, 5, false, false));
+          answers(HEALTHY, doubtful),
+          new Situation(0, true, members, 2, CHOSEN, 9, 5, false, false));
       assertEquals(State.SERVING, life.view().state());
       assertFalse(life.view().mayDelete());
     }
@@ -265,7 +266,8 @@ final class LifeTest {
     start(Origin.PROGRAM);
     rebuilds(DAMAGE, "StopMachines Report Store");
     rebuilds(new LifeEvent.StepFailed(stepTicket, "first"), "Warn Store");
-    expect(new LifeEvent.StepFailed(stepTicket, "second"), State.ENDED, "End");
+    rebuilds(new LifeEvent.StepFailed(stepTicket, "second"), "AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
     assertEquals(
         "rotten, and two repairs of this replica have failed. The last one: second",
         life.view().reason());
@@ -279,6 +281,11 @@ final class LifeTest {
     nanos += Duration.ofMinutes(61).toNanos();
     repairsDamage();
     repairsDamage();
-    expect(DAMAGE, State.ENDED, "StopMachines End");
+    rebuilds(DAMAGE, "StopMachines Store"); // So that a restart does not use the state.
+    rebuilds(done(), "AskReplicas");
+
+    rebuilds(answers(FAILED, HEALTHY), "TellListeners SetTimer"); // The group needs this vote.
+    assertTrue(life.view().needsRestart());
+    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
   }
 }

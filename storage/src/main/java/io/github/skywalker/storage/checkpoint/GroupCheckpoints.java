@@ -698,7 +698,7 @@ public final class GroupCheckpoints {
    */
   public void noteLoadedIf(BooleanSupplier condition) throws IOException {
     synchronized (loadingLock) {
-      if (condition.getAsBoolean()) {
+      if (condition.getAsBoolean() && isLoading()) {
         disk.delete(directory.resolve(LOADING));
         disk.syncDirectory(directory);
       }

@@ -67,6 +67,13 @@ public final class SuspectState {
     }
   }
 
+  /** Links the files into another directory, if there are any. */
+  public void linkInto(Path parent) throws IOException {
+    if (disk.kind(directory) == Disk.Kind.DIRECTORY) {
+      var unused = linkTree(directory, parent.resolve(DIRECTORY));
+    }
+  }
+
   private boolean linkTree(Path from, Path to) throws IOException {
     disk.createDirectories(to);
     for (String name : disk.list(from)) {

@@ -3,6 +3,7 @@ package io.github.skywalker.api.typed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
@@ -10,6 +11,7 @@ import io.github.skywalker.api.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codecs of one {@link TypedMachine}. Callers use them with a node or a client:
@@ -179,10 +181,10 @@ public final class Codecs<C, Q, R> {
         Status.OK, "The reply is not that of a TypedMachine; check the group and the machine id");
   }
 
-  byte[] encodeResult(R result) {
+  /** Null becomes an empty result, because the command has had its effect. */
+  byte[] encodeResult(@Nullable R result) {
     byte[] reply =
-        withPrefix(
-            resultPrefix, results.encode(requireNonNull(result, "The result must not be null")));
+        result == null ? resultPrefix.clone() : withPrefix(resultPrefix, results.encode(result));
     if (startsWith(reply, refusalPrefix)) {
       throw new IllegalStateException(
           "A result begins with the prefix of refusals; change its codec or Codecs.withPrefixes");
@@ -192,6 +194,19 @@ public final class Codecs<C, Q, R> {
 
   byte[] encodeRefusal(RefusedException refusal) {
     return withPrefix(refusalPrefix, String.valueOf(refusal.getMessage()).getBytes(UTF_8));
+  }
+
+  /** Shortens the text, so that the sender of a message gets the refusal. */
+  byte[] encodeRefusalOfMessage(RefusedException refusal) {
+    byte[] reply = encodeRefusal(refusal);
+    if (reply.length <= Effects.MAX_OUTPUT_BYTES) {
+      return reply;
+    }
+    int end = Effects.MAX_OUTPUT_BYTES;
+    while (end > refusalPrefix.length && (reply[end] & 0xC0) == 0x80) {
+      end--; // This byte continues a character.
+    }
+    return Arrays.copyOf(reply, end);
   }
 
   private static boolean startsWith(byte[] bytes, byte[] prefix) {

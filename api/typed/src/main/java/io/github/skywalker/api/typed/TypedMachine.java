@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A state machine with typed commands, queries and results. It refuses bytes that its codecs cannot
- * decode, and the group continues. The rules of {@link StateMachine} apply. Thread: apply loop.
+ * decode, and the group continues. A result of null is sent as one without bytes. The rules of
+ * {@link StateMachine} apply. Thread: apply loop.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
@@ -65,7 +66,9 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
       result = apply(decode(codecs.commands, execution.copyValue(), "command"), execution);
     } catch (RefusedException refusal) {
       execution.effects().rollBack(savepoint);
-      return codecs.encodeRefusal(refusal);
+      return execution.sender().isPresent()
+          ? codecs.encodeRefusalOfMessage(refusal)
+          : codecs.encodeRefusal(refusal);
     }
     return codecs.encodeResult(result);
   }

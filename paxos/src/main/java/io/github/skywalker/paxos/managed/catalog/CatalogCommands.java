@@ -62,6 +62,8 @@ public final class CatalogCommands {
       case MOVE -> ManualMove.begin(state, command.getMove());
       case HOLD -> HoldCommand.execute(state, command.getHold());
       case COPIED -> copied(command.getCopied());
+      case CONSUMER -> state.consumers().execute(command.getConsumer());
+      case MACHINES -> machines(command.getMachines());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
           throw new IllegalStateException(
@@ -106,6 +108,7 @@ public final class CatalogCommands {
             .setMember(node.getMember())
             .setZone(node.getZone())
             .setWitness(node.getWitness())
+            .addAllTypes(before == null ? List.of() : before.getTypesList())
             .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
             .build());
     return DONE;
@@ -131,6 +134,14 @@ public final class CatalogCommands {
     CatalogNode node = state.node(reported.getMember().getNode());
     if (node != null) {
       state.put(node.toBuilder().setLacksSpace(reported.getLacksSpace()).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult machines(CatalogNode reported) {
+    CatalogNode node = state.node(reported.getMember().getNode());
+    if (node != null) {
+      state.put(NodeMachines.merged(node, reported));
     }
     return DONE;
   }
@@ -218,6 +229,7 @@ public final class CatalogCommands {
             .setReplicas(asked.getReplicas())
             .addAllFounders(members)
             .addAllMembers(members)
+            .addAllConsumers(state.consumers().of(asked.getType()))
             .build();
     state.add(group);
     return done(group);
@@ -255,7 +267,7 @@ public final class CatalogCommands {
               + " have not joined the cluster. Start them with NodeOptions.managed, or remove them"
               + " from the group");
     }
-    state.add(group);
+    state.add(group.toBuilder().addAllConsumers(state.consumers().of(group.getType())).build());
     return done(group);
   }
 
@@ -264,6 +276,7 @@ public final class CatalogCommands {
     if (group == null) {
       return refusal(Status.INVALID_NODE, noGroup(name));
     }
+    state.consumers().noteDeletion(group); // First, so that no subscriber sees only the removal.
     state.remove(group);
     return done(group);
   }
@@ -295,6 +308,7 @@ public final class CatalogCommands {
             .setType(lost.getType())
             .setReplicas(lost.getReplicas())
             .setPreferredZone(lost.getPreferredZone())
+            .addAllConsumers(lost.getConsumersList())
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
             .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())

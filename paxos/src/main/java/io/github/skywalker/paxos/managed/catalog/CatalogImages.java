@@ -119,7 +119,7 @@ public final class CatalogImages {
     CatalogState state =
         new CatalogState(
             0,
-            CatalogImage.newBuilder()
+            CatalogConsumers.restored(former)
                 .setNextGroup(afterSkippedIds(former.getNextGroup()))
                 .addAllAdopted(former.getAdoptedList())
                 .build());
@@ -154,11 +154,14 @@ public final class CatalogImages {
                 .setType(group.getType())
                 .setReplicas(group.getReplicas())
                 .setPreferredZone(group.getPreferredZone())
+                .addAllConsumers(group.getConsumersList())
                 .addAllCopied(group.getCopiedList())
                 .addAllRecoveries(group.getRecoveriesList())
                 .addAllFounders(members)
                 .addAllMembers(members)
                 .build());
+      } else {
+        state.consumers().noteDeletion(group);
       }
     }
     state.put(newCatalog(state.nodes().map(node -> Placement.Site.of(node, true, false)).toList()));

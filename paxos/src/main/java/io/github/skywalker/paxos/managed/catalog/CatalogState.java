@@ -55,6 +55,7 @@ public final class CatalogState {
   private final Map<String, Integer> groupsByType = new ConcurrentHashMap<>();
   private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
 
+  private final CatalogConsumers consumers;
   private volatile int nextGroup;
   private volatile boolean isPaused;
 
@@ -66,6 +67,7 @@ public final class CatalogState {
     nextGroup = image.getNextGroup();
     isPaused = image.getPaused();
     image.getHoldsList().forEach(hold -> messageHolds.put(hold.getHolder(), hold));
+    this.consumers = new CatalogConsumers(this, image);
   }
 
   /** Returns the state before the first command. */
@@ -84,7 +86,9 @@ public final class CatalogState {
   }
 
   public CatalogImage image() {
-    return CatalogImage.newBuilder()
+    CatalogImage.Builder image = CatalogImage.newBuilder();
+    consumers.addTo(image);
+    return image
         .addAllNodes(nodes.values())
         .addAllGroups(groups.values())
         .addAllAdopted(adopted)
@@ -306,6 +310,10 @@ public final class CatalogState {
 
   public void setPaused(boolean paused) {
     isPaused = paused;
+  }
+
+  public CatalogConsumers consumers() {
+    return consumers;
   }
 
   /** Returns the holds of messages by their holders. Only commands change the map. */

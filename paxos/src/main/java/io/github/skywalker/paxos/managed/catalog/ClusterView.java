@@ -98,6 +98,11 @@ public final class ClusterView {
     return directory.finalizedFormat() >= 4;
   }
 
+  /** Like {@link #hasFormat4}. */
+  public boolean hasFormat5() {
+    return directory.finalizedFormat() >= 5;
+  }
+
   /** Returns the last instance of the catalog that this node has executed. */
   public long catalogUpTo() {
     Group own = local(Catalog.GROUP);

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.Group;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
@@ -35,6 +36,9 @@ public interface HostedGroups {
    * which it closes first. Does nothing if that was done before.
    */
   CompletableFuture<Void> copy(int from, int group, Membership founding);
+
+  /** Gives all groups access to the catalog. Called once, before a managed group is opened. */
+  void use(CatalogFacts facts);
 
   /** Closes a group if it is open, and keeps its log and its checkpoints. */
   CompletableFuture<Void> close(int group);

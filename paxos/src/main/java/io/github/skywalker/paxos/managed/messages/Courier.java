@@ -14,6 +14,7 @@ import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
 import java.io.UncheckedIOException;
@@ -169,10 +170,21 @@ final class Courier {
                         .setAfter(sent.getAnswered())
                         .setUpTo(sent.getAnswered())
                         .build());
+    int version = requiredVersion(sent, 0);
+    if (version > 0 && !view.hasFormat5()) { // An older target would ignore the version.
+      return CompletableFuture.failedFuture(
+          new NodeException(
+              Status.UNAVAILABLE,
+              "a message that requires a version needs format 5. Finalize the upgrade"));
+    }
     MessageCall.Delivery.Builder batch =
-        MessageCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
+        MessageCall.Delivery.newBuilder()
+            .setName(own.getName())
+            .setAnswered(answered)
+            .setRequiredVersion(version);
     for (WaitingMessage message : sent.getWaitingList()) {
-      if (sender != own.getId() && senderOf(own, message) != sender) {
+      if ((sender != own.getId() && senderOf(own, message) != sender)
+          || requiredVersion(sent, batch.getCommandsCount()) != version) {
         break;
       }
       batch.addCommands(message.getCommand());
@@ -185,6 +197,15 @@ final class Courier {
                   results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
               return answer(sent, sender, results.getResultsList());
             });
+  }
+
+  /** Returns the version that the waiting message with an index requires. Rule U5. */
+  private static int requiredVersion(SentMessages sent, int index) {
+    int version = 0;
+    for (RequiredVersion each : sent.getRequiredList()) {
+      version = each.getFrom() <= sent.getAnswered() + 1 + index ? each.getVersion() : version;
+    }
+    return version;
   }
 
   /** Returns the id that a group had when it sent a message. Rule O8. */

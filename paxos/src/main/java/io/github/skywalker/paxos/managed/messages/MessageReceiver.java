@@ -9,6 +9,7 @@ import io.github.skywalker.machine.MachineFeed;
 import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupVersions;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the messages of other groups at a replica of their target. The futures are completed like
@@ -32,6 +34,11 @@ public record MessageReceiver(Group group) {
     boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
     if (hasFeed && !machine.isActiveIn(group.view().versions())) {
       return CompletableFuture.failedFuture(GroupCalls.notActive(group));
+    }
+    String tooEarly =
+        hasFeed ? whyTooEarly(machine.machineId(), delivery.getRequiredVersion()) : null;
+    if (tooEarly != null) {
+      return CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, tooEarly));
     }
     MessageAnswer known;
     try {
@@ -58,6 +65,13 @@ public record MessageReceiver(Group group) {
     }
     return GroupCalls.propose(group, machine.machineId(), steps)
         .thenApply(executed -> resultsOf(delivery));
+  }
+
+  /** Rules U5, U7. */
+  private @Nullable String whyTooEarly(int machine, int requiredVersion) {
+    GroupVersions versions = group.versions();
+    String refusal = requiredVersion > 0 ? versions.refusal(machine, requiredVersion) : null;
+    return refusal == null && versions.isNew() ? versions.firstRefusal(machine) : refusal;
   }
 
   private MessageAnswer resultsOf(MessageCall.Delivery delivery) {

@@ -5,9 +5,13 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.NodeMachines;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.VersionReport;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.TypeMachines;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,41 @@ public final class TypeVersions {
         hasOwnVersions = true;
       }
     }
+  }
+
+  /** Returns the types for which the row of this node in the catalog is outdated. Rule U7. */
+  public List<TypeMachines> unreported(CatalogNode row) {
+    List<TypeMachines> changed = new ArrayList<>();
+    for (Map.Entry<String, Map<Integer, Integer>> each : new TreeMap<>(own).entrySet()) {
+      String type = each.getKey();
+      TypeMachines stored = NodeMachines.find(row, type);
+      MachineVersions supported = MachineVersions.of(each.getValue());
+      MachineVersions reached =
+          stored == null ? MachineVersions.NONE : NodeMachines.reached(stored);
+      TypeMachines present =
+          NodeMachines.of(
+              type,
+              supported,
+              reached.covers(supported) ? reached : reached.max(reachedHere(type)));
+      if (!type.isEmpty()
+          && !each.getValue().isEmpty()
+          && !row.getWitness()
+          && (stored == null || !present.equals(stored))) {
+        changed.add(present);
+      }
+    }
+    return changed;
+  }
+
+  private MachineVersions reachedHere(String type) {
+    MachineVersions highest = MachineVersions.NONE;
+    for (int id : view.catalog().own()) {
+      CatalogGroup row = view.catalog().group(id);
+      if (row != null && row.getType().equals(type)) {
+        highest = highest.max(reportOf(view.self(), id).reached());
+      }
+    }
+    return highest;
   }
 
   /** Notes the versions of the replicas on other nodes. */

@@ -32,11 +32,13 @@ public final class FeedRequests implements WatchedGroups {
   public final WatchServer watches;
   private final ClusterView view;
   private final NearestReplicas nearest;
+  private final ConsumerRequests consumers;
   private final boolean allowsClients;
 
   public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
     this.nearest = nearest;
     this.view = view;
+    this.consumers = new ConsumerRequests(view);
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);
   }
@@ -57,6 +59,9 @@ public final class FeedRequests implements WatchedGroups {
     if (from.isClient() && !allowsClients) {
       throw new IllegalArgumentException(WatchServer.NOT_ALLOWED);
     }
+    if (call.hasConsumer() && group.id() == Catalog.GROUP) {
+      return consumers.change(call.getConsumer(), group).thenApply(FeedAnswer::toByteArray);
+    }
     if (call.hasQuery()) {
       return turns.ask(
           from,
@@ -65,7 +70,8 @@ public final class FeedRequests implements WatchedGroups {
           ReadConsistency.valueOf(call.getQuery().getConsistency()),
           GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));
     }
-    return GroupCalls.serve(group, call)
+    return consumers
+        .serve(call, row, group)
         .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());
   }
 

@@ -163,7 +163,9 @@ final class KafkaRelayTest {
   private static void take(ConsumerRecord<String, String> record, List<String> events) {
     assertEquals("echo", new String(record.headers().lastHeader("key").value(), UTF_8));
     String position = new String(record.headers().lastHeader("position").value(), UTF_8);
-    if (FeedPosition.parse(position).number() == events.size() + 1L) {
+    long number = FeedPosition.parse(position).number();
+    assertTrue(number <= events.size() + 1L, () -> "a gap before " + position);
+    if (number == events.size() + 1L) {
       events.add(record.value());
     }
   }

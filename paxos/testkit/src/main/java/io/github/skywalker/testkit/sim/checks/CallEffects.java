@@ -86,9 +86,14 @@ final class CallEffects implements Effects {
 
   @Override
   public boolean send(String group, byte[] command) {
+    return send(group, command, 0);
+  }
+
+  @Override
+  public boolean send(String group, byte[] command, int requiredVersion) {
     requireCall();
     if (ofNode != null) {
-      refusals.set(sends, !ofNode.send(group, command));
+      refusals.set(sends, !ofNode.send(group, command, requiredVersion));
     }
     if (refusals.get(sends++)) {
       return false;

@@ -177,8 +177,15 @@ final class RebuildsRun {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+    // The others are too busy for a checkpoint, so the repair outlasts a restart.
+    write(writer, 1);
+    others(victim).forEach(host -> host.occupyMachines(20 * script.swarm.leaseNanos));
     restart(victim);
-    awaitRepair(victim, RepairCause.DAMAGED_FILE, writer);
+    cluster.await("the mark of the repair", () -> table.exists(victim, "damaged"));
+    restart(victim);
+    cluster.pass(2);
+    State state = table.state(victim);
+    cluster.require(state == State.REBUILDING, "a restart does not end a repair", "%s", state);
     disturb(victim, writer);
   }
 
@@ -277,7 +284,19 @@ final class RebuildsRun {
         });
     long repairs = table.repairs(victim, RepairCause.FAILED_MACHINE);
     cluster.require(repairs == 2, "a replica ends after two repairs", "it has begun %d", repairs);
+
+    // The second replica also gives up, but the group needs its vote.
+    Host needed = cluster.anyOf(cluster.runningExcept(List.of(victim, writer)));
+    table.bugs = (host, version) -> host == writer ? Bug.NONE : Bug.THROWS;
+    cluster.await(
+        "the last repair of a needed replica",
+        () -> {
+          write(writer, 1);
+          return table.report(needed).needsRestart();
+        });
+    cluster.pass(3);
+    write(writer, 2);
     table.bugs = (host, version) -> Bug.NONE;
-    restart(victim);
+    List.of(victim, needed).forEach(this::restart);
   }
 }

@@ -70,6 +70,7 @@ final class TableCluster {
                 .machine(new TableMachine(place.host().disk(), place.group(), replica(place)))
                 .maxProposalBytes(100 << 10)
                 .maxValueBytes(120 << 10)
+                .balanceMaster(false)
                 .checkpointInstances(1_000_000)
                 .keptInstances(keptInstances);
     cluster.onRemoved = this::deleteFiles;

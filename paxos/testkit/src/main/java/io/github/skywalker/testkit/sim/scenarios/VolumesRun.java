@@ -149,7 +149,11 @@ final class VolumesRun {
     Host restarted = cluster.anyOf(List.of(second, third));
     script.crash(restarted);
     restarted.start();
+    cluster.pass(10);
     delete(0, rows / 2);
+    cluster.await(
+        "space in an idle group",
+        () -> !String.valueOf(script.healths()).contains("no space for a larger"));
     awaitSpace();
   }
 

@@ -1,0 +1,244 @@
+package io.github.skywalker.network.feed;
+
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedPoll;
+import io.github.skywalker.proto.FeedResults.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The place of a subscription in one group. Rule O3. Thread: the loop. */
+final class GroupCursor {
+
+  final GroupKey key;
+  final FeedPoll.Watch.Builder watch = FeedPoll.Watch.newBuilder();
+
+  private final FeedReader reader;
+  private final SubscriberQueue queue;
+  private final Watches<?>.Watcher watcher;
+
+  /** Null unless the subscriber is a mirror. */
+  private final @Nullable PageLoader pages;
+
+  private String name;
+  private boolean isLeftOut;
+  private boolean isStopped;
+
+  /** Whether the listener has taken an error since the last events. */
+  private boolean hasFailed;
+
+  GroupCursor(FeedReader reader, GroupKey key) {
+    this.reader = reader;
+    this.queue = reader.queue;
+    this.key = key;
+    this.name = key.name().isEmpty() ? Integer.toString(key.id()) : key.name();
+    this.watcher = reader.feeds.watches.watcher(key, this::received);
+    this.pages =
+        reader.selection.start() instanceof Selection.OfMirror copy
+            ? new PageLoader(reader, this, copy.mirror())
+            : null;
+    watch.setName(key.name()).setPrefix(reader.selection.prefix());
+    if (key.name().isEmpty()) {
+      watch.setGroup(key.id());
+    }
+  }
+
+  String name() {
+    return name;
+  }
+
+  boolean isLeftOut() {
+    return isLeftOut;
+  }
+
+  /** Ends the cursor for good. */
+  void stop() {
+    isStopped = true;
+    cancel();
+    if (pages != null) {
+      pages.cancel();
+    }
+  }
+
+  /** Asks for no events until the next {@link #await}. */
+  void cancel() {
+    watcher.cancel();
+    reader.unpause(this);
+  }
+
+  private void call(FeedCall.Builder question, Consumer<FeedAnswer> then) {
+    reader.call(
+        () ->
+            isStopped
+                ? CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance())
+                : reader.feeds.calls.call(key, question),
+        answer -> {
+          if (!isStopped) {
+            then.accept(answer);
+          }
+        },
+        this::refused);
+  }
+
+  /* The start. */
+
+  void findStart() {
+    NamedConsumer consumer = reader.consumer;
+    call(
+        consumer == null ? FeedCall.newBuilder().setStatus(true) : consumer.registration(),
+        this::found);
+  }
+
+  private void found(FeedAnswer answer) {
+    if (answer.hasGroup()) {
+      name = answer.getGroup().getName();
+      // A listed id stays, so that a group which has taken the name counts as a later one.
+      watch.setGroup(watch.hasGroup() ? watch.getGroup() : answer.getGroup().getId());
+    }
+    if (pages != null) {
+      pages.restart(0);
+    } else if (!answer.getHistoryChanged().isEmpty()) {
+      refused(Reason.HISTORY_CHANGED, answer.getHistoryChanged());
+    } else {
+      attach(answer, answer.getNeedsCatalog(), firstPosition(answer));
+    }
+  }
+
+  private EventPosition firstPosition(FeedAnswer answer) {
+    Selection.Start start = reader.selection.start();
+    if (!reader.isStarting(this)) {
+      return EventPosition.getDefaultInstance();
+    } else if (start instanceof Selection.After after) {
+      return FeedCodec.write(after.named().getOrDefault(name, after.other()));
+    } else if (start instanceof Selection.OfConsumer) {
+      return answer.getConsumers(0).getPosition();
+    }
+    return start == Selection.End.OLDEST ? answer.getOldest() : answer.getNewest();
+  }
+
+  /** Passes on all selected events after a position. */
+  void followFrom(EventPosition position) {
+    if (!isStopped) {
+      watch.setAfter(position).setPrefix(reader.selection.prefix());
+      queue.add(name, List.of(), position);
+      reader.noteStarted(this);
+      await();
+    }
+  }
+
+  /* The events. */
+
+  void await() {
+    if (reader.hasRoomFor(this)) {
+      watcher.await(watch);
+    }
+  }
+
+  private void received(Result result) {
+    switch (result.getKind()) {
+      case EVENTS -> {
+        // Many groups can answer at once. Their events are asked for again if there is no room.
+        if (reader.hasRoomFor(this)) {
+          pass(result);
+        }
+      }
+      case FELL_BEHIND -> refused(Reason.FELL_BEHIND, result.getDetail());
+      case HISTORY_CHANGED -> refused(Reason.HISTORY_CHANGED, result.getDetail());
+      case NO_GROUP -> refused(Reason.NO_GROUP, result.getDetail());
+      default -> refused(Reason.REFUSED, result.getDetail());
+    }
+  }
+
+  private void pass(Result events) {
+    hasFailed = false;
+    watch.setGroup(events.getGroup());
+    if (pages != null && pages.isLoading()) {
+      pages.received(events);
+      return;
+    }
+    watch.setAfter(events.getUpTo());
+    queue.add(name, events.getEventsList(), events.getUpTo());
+    await();
+  }
+
+  /* Errors. */
+
+  void refused(Reason reason, String detail) {
+    if (isStopped) {
+      return;
+    }
+    FeedException error =
+        new FeedException(reason, name, "The subscription to " + key + " has ended: " + detail);
+    if (reason == Reason.NO_GROUP) {
+      gone(error);
+    } else if (pages != null && reason != Reason.REFUSED) {
+      pages.restart(FeedReader.RETRY_NANOS);
+    } else {
+      if (pages != null) {
+        pages.cancel();
+      }
+      queue.add(
+          () -> {
+            Optional<FeedPosition> next = queue.listener.onError(error);
+            reader.onLoop(() -> resume(next, error));
+          });
+    }
+  }
+
+  private void gone(FeedException error) {
+    if (reader.selection.group() == null) {
+      reader.noteDeletion(name, watch.getGroup());
+    } else if (reader.consumer != null && !key.name().isEmpty()) {
+      reader.consumer.toldOfDeletion(name, () -> reader.fail(error));
+    } else {
+      if (pages != null) {
+        queue.addDeletion(name);
+      }
+      reader.fail(error);
+    }
+  }
+
+  /** Continues as the listener has decided. An error that recurs at once is followed by a pause. */
+  private void resume(Optional<FeedPosition> next, FeedException error) {
+    long pause = hasFailed ? FeedReader.RETRY_NANOS : 0;
+    hasFailed = true;
+    if (next.isPresent()) {
+      reader.later(pause, () -> continueAfter(FeedCodec.write(next.get())));
+    } else if (reader.selection.group() != null) {
+      reader.fail(error);
+    } else {
+      isLeftOut = true;
+      reader.noteStarted(this);
+    }
+  }
+
+  private void continueAfter(EventPosition position) {
+    if (isStopped) {
+      return;
+    } else if (pages != null) {
+      pages.restart(FeedReader.RETRY_NANOS);
+    } else if (reader.consumer == null) {
+      followFrom(position);
+    } else {
+      call(reader.consumer.commit(position), done -> attach(done, done.hasGroup(), position));
+    }
+  }
+
+  /** Lists a named consumer in the catalog if necessary, and then follows the group. */
+  private void attach(FeedAnswer answer, boolean isNeeded, EventPosition position) {
+    if (isNeeded && reader.consumer != null) {
+      reader.consumer.attach(answer.getGroup().getId(), () -> followFrom(position));
+    } else {
+      followFrom(position);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.github.skywalker.network.feed;
+
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.proto.ConsumerChange;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls of a subscription for a named consumer. The catalog keeps the deleted groups of the
+ * consumer until the listener has taken them. Rule O12. Thread: the loop.
+ */
+record NamedConsumer(FeedReader reader, String name) {
+
+  /** Returns the call for the stored position in a group. */
+  FeedCall.Builder registration() {
+    return FeedCall.newBuilder()
+        .setRegister(name)
+        .setCheck(
+            reader.selection.group() == null
+                ? FeedCall.Check.HISTORY // The listener has got the deletions of the type.
+                : FeedCall.Check.HISTORY_AND_NAME);
+  }
+
+  FeedCall.Builder commit(EventPosition position) {
+    FeedCall.Builder call = FeedCall.newBuilder();
+    call.getCommitBuilder().setName(name).setPosition(position);
+    return call;
+  }
+
+  /* A single group serves without the catalog, so these calls are made only once. */
+
+  /** Lists the consumer in the row of a group. */
+  void attach(int group, Runnable then) {
+    tryOnce(ConsumerChange.newBuilder().setAttach(group), then);
+  }
+
+  /** Notes that the subscriber learns of the deletion of its only group. */
+  void toldOfDeletion(String group, Runnable then) {
+    tryOnce(
+        ConsumerChange.newBuilder().setTold(ConsumerChange.Told.newBuilder().setName(group)), then);
+  }
+
+  private void tryOnce(ConsumerChange.Builder change, Runnable then) {
+    reader.attempt(send(change), answer -> then.run(), (reason, detail) -> then.run(), then);
+  }
+
+  private CompletableFuture<FeedAnswer> send(ConsumerChange.Builder change) {
+    return reader.feeds.calls.changeConsumer(change.setConsumer(name));
+  }
+
+  /* A type. */
+
+  /**
+   * Passes the deletions that the consumer has missed to the listener, and notes that in the
+   * catalog. A repeated deletion would discard the data of a new group with the same name, so new
+   * groups are followed only afterwards.
+   *
+   * @param listing is older than the deletions
+   * @param isFirst whether the subscription begins. A running one has seen all deletions itself.
+   */
+  void tellDeletions(FeedAnswer listing, boolean isFirst, Runnable then) {
+    reader.call(
+        () -> send(ConsumerChange.newBuilder().setJoin(reader.selection.type())),
+        missed -> {
+          if (missed.getGroupsCount() > 0) {
+            tell(missed, () -> tellDeletions(listing, isFirst, then));
+          } else if (missed.getHasUnknownDeletions()) {
+            tellUnknown(listing, isFirst, then);
+          } else {
+            then.run();
+          }
+        },
+        (reason, detail) -> {
+          if (detail.contains(FeedCalls.NO_FEED)) { // The answer of a node with version 0.4.0.
+            then.run();
+          } else {
+            fail(detail);
+          }
+        });
+  }
+
+  private void tell(FeedAnswer missed, Runnable then) {
+    ConsumerChange.Told.Builder told = ConsumerChange.Told.newBuilder();
+    for (FeedAnswer.Listed group : missed.getGroupsList()) {
+      reader.noteDeletion(group.getName(), group.getId());
+      told.addGroups(group.getId());
+    }
+    reader.queue.add(() -> reader.onLoop(() -> note(told, then)));
+  }
+
+  /** An exception of the listener also counts as told, so that a restart of its program helps. */
+  private void tellUnknown(FeedAnswer listing, boolean isFirst, Runnable then) {
+    ConsumerChange.Told.Builder told =
+        ConsumerChange.Told.newBuilder().setType(reader.selection.type());
+    Set<String> present = new TreeSet<>();
+    listing.getGroupsList().forEach(group -> present.add(group.getName()));
+    reader.queue.add(
+        () -> {
+          try {
+            if (isFirst) {
+              reader.queue.listener.onUnknownDeletions(present);
+            }
+            reader.onLoop(() -> note(told, then));
+          } catch (FeedException end) {
+            reader.onLoop(() -> note(told, () -> reader.fail(end)));
+          }
+        });
+  }
+
+  private void note(ConsumerChange.Told.Builder told, Runnable then) {
+    reader.call(
+        () -> send(ConsumerChange.newBuilder().setTold(told)),
+        answer -> then.run(),
+        (reason, detail) -> fail(detail));
+  }
+
+  private void fail(String detail) {
+    reader.fail(new FeedException(Reason.REFUSED, "", "The subscription has ended: " + detail));
+  }
+}

@@ -1,0 +1,35 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.machine.MachineVersions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts about a group that only the catalog has. The defaults are those of a static node.
+ *
+ * <p>Thread: any.
+ */
+public interface CatalogFacts {
+
+  CatalogFacts NONE = new CatalogFacts() {};
+
+  /** Returns the named consumers of a group and of its type. Rule O10. */
+  default List<String> consumersOf(int group) {
+    return List.of();
+  }
+
+  /** Returns whether the catalog has the versions that nodes have for a group. Rule U7. */
+  default boolean knowsVersions(int group) {
+    return false;
+  }
+
+  /** Returns the versions of a node's last replica of a group's type; null if it has had none. */
+  default @Nullable MachineVersions lastVersions(int node, int group) {
+    return null;
+  }
+
+  /** Returns the highest versions that any group of a group's type has reached. */
+  default MachineVersions reachedInType(int group) {
+    return MachineVersions.NONE;
+  }
+}

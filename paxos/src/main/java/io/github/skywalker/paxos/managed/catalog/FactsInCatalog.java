@@ -1,0 +1,45 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.paxos.group.CatalogFacts;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.TypeMachines;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the questions of groups from this node's copy of the catalog. Thread: any. */
+public record FactsInCatalog(ClusterView view) implements CatalogFacts {
+
+  @Override
+  public List<String> consumersOf(int group) {
+    CatalogGroup row = view.catalog().group(group);
+    return row == null ? List.of() : row.getConsumersList();
+  }
+
+  @Override
+  public boolean knowsVersions(int group) {
+    return view.hasFormat5() && view.catalog().group(group) != null;
+  }
+
+  @Override
+  public @Nullable MachineVersions lastVersions(int node, int group) {
+    TypeMachines last = find(view.catalog().node(node), group);
+    return last == null ? null : NodeMachines.supported(last);
+  }
+
+  @Override
+  public MachineVersions reachedInType(int group) {
+    MachineVersions highest = MachineVersions.NONE;
+    for (CatalogNode node : view.catalog().allNodes()) {
+      TypeMachines last = find(node, group);
+      highest = last == null ? highest : highest.max(NodeMachines.reached(last));
+    }
+    return highest;
+  }
+
+  private @Nullable TypeMachines find(@Nullable CatalogNode node, int group) {
+    CatalogGroup row = view.catalog().group(group);
+    return node == null || row == null ? null : NodeMachines.find(node, row.getType());
+  }
+}

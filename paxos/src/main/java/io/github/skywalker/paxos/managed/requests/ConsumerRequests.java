@@ -1,0 +1,116 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogConsumers;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.ConsumerChange;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.TypeConsumer;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves the calls that concern the named consumers of managed groups, and tells a consumer the
+ * changes that it has missed. Before format 5, the catalog knows no consumers. Rule O12. Thread:
+ * any.
+ */
+record ConsumerRequests(ClusterView view) {
+
+  private static final int PAGE_DELETIONS = 500;
+
+  private static final String REMEDY =
+      " since the consumer has committed its position. Discard the data from the group, read its"
+          + " state again, and commit the position of that answer";
+
+  private CatalogConsumers consumers() {
+    return view.catalog().consumers();
+  }
+
+  /* At a member of the catalog. */
+
+  /** Executes a change, unless the catalog has it already. */
+  CompletableFuture<FeedAnswer> change(ConsumerChange change, Group catalog) {
+    String name = Catalog.checkName("the name of a consumer", change.getConsumer());
+    if (!view.hasFormat5()) {
+      return CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance());
+    } else if (!change.hasJoin()) {
+      return propose(change, catalog).thenApply(done -> FeedAnswer.getDefaultInstance());
+    }
+    String type = Catalog.checkName("the type of a group", change.getJoin());
+    return catalog
+        .reads()
+        .libraryBarrier(null)
+        .thenCompose(
+            current ->
+                consumers().find(type, name) == null
+                    ? propose(change, catalog)
+                    : CompletableFuture.completedFuture(null))
+        .thenApply(known -> missed(type, name));
+  }
+
+  private static CompletableFuture<Void> propose(ConsumerChange change, Group catalog) {
+    return catalog
+        .proposals()
+        .libraryPropose(CatalogCommand.newBuilder().setConsumer(change).build().toByteArray())
+        .thenAccept(CatalogAccess::resultOf);
+  }
+
+  private FeedAnswer missed(String type, String name) {
+    FeedAnswer.Builder answer = FeedAnswer.newBuilder();
+    consumers()
+        .untoldTo(name)
+        .filter(group -> group.getType().equals(type))
+        .limit(PAGE_DELETIONS)
+        .forEach(group -> answer.addGroupsBuilder().setId(group.getId()).setName(group.getName()));
+    TypeConsumer consumer = consumers().find(type, name);
+    return answer
+        .setHasUnknownDeletions(consumer != null && consumer.getHasUnknownDeletions())
+        .build();
+  }
+
+  /* At a replica of a group. */
+
+  /** Serves any call to a feed, except a query. */
+  CompletableFuture<FeedAnswer> serve(FeedCall call, CatalogGroup row, Group group) {
+    if (!view.hasFormat5()) {
+      return GroupCalls.serve(group, call, 0);
+    }
+    long history = consumers().historyOf(row);
+    if (call.hasRegister() && call.getCheck() != FeedCall.Check.NOTHING) {
+      return GroupCalls.historyOf(group, call.getRegister())
+          .thenCompose(stored -> register(call, row, group, stored));
+    }
+    boolean mustDetach =
+        call.hasRemove() && (reachesCatalog() || row.getConsumersList().contains(call.getRemove()));
+    return GroupCalls.serve(group, call, history)
+        .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustDetach).build());
+  }
+
+  private CompletableFuture<FeedAnswer> register(
+      FeedCall call, CatalogGroup row, Group group, long stored) {
+    String name = call.getRegister();
+    long history = consumers().historyOf(row);
+    boolean hadName =
+        call.getCheck() == FeedCall.Check.HISTORY_AND_NAME
+            && consumers().untoldTo(name).anyMatch(each -> each.getName().equals(row.getName()));
+    if (stored == 0 ? hadName : stored != history) {
+      String change = stored == 0 ? "deleted and created again" : "restored or recovered";
+      return CompletableFuture.completedFuture(
+          FeedAnswer.newBuilder().setHistoryChanged("the group was " + change + REMEDY).build());
+    }
+    // Groups serve without the catalog. The next subscription attaches the consumer then.
+    boolean mustAttach = (hadName || !row.getConsumersList().contains(name)) && reachesCatalog();
+    return GroupCalls.serve(group, call, history)
+        .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustAttach).build());
+  }
+
+  private boolean reachesCatalog() {
+    Group catalog = view.local(Catalog.GROUP);
+    return catalog != null && view.reachesMajority(catalog);
+  }
+}
