@@ -55,7 +55,11 @@ final class PendingEffectsTest {
     FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, 1));
     feed =
         new FeedState(
-            new FeedFiles(events, new BlockCache(), damage -> {}), size -> {}, results, messages);
+            new FeedFiles(events, new BlockCache(), damage -> {}),
+            size -> {},
+            results,
+            messages,
+            List::of);
   }
 
   private SpillStore store(String name) {
