@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -93,10 +92,7 @@ final class HealthTest {
       int master = cluster.startFounders().master();
       Node node = cluster.node(master);
       TestCluster.await(() -> node.health().isReady());
-      IntStream.rangeClosed(1, 3)
-          .filter(id -> id != master)
-          .forEach(id -> cluster.machine(id).failsAt = "fatal");
-      node.propose(0, "fatal".getBytes(UTF_8)).get(30, TimeUnit.SECONDS);
+      IntStream.rangeClosed(1, 3).filter(id -> id != master).forEach(cluster::halt);
       TestCluster.await(() -> node.health().toString().contains("no majority"));
       assertTrue(node.health().toString().contains("has halted the group"));
     }

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,10 +108,10 @@ final class ManagedFaultsTest {
 
   @Test
   void aReplacedReplicaThatHasHaltedCanBeOpenedAsANodeOfItsOwn() throws IOException {
-    AtomicBoolean mayFail = new AtomicBoolean();
+    AtomicReference<Object> faulty = new AtomicReference<>();
     cluster.managedOptions =
-        managed ->
-            managed
+        managed -> // The first node that executes the command fails in each attempt.
+        managed
                 .replaceAfter(Duration.ofSeconds(3))
                 .groupType(
                     "flaky",
@@ -119,14 +119,15 @@ final class ManagedFaultsTest {
                         group.machine(
                             execution -> {
                               if (text(execution.copyValue()).equals("fatal")
-                                  && mayFail.getAndSet(false)) {
+                                  && managed.equals(
+                                      faulty.updateAndGet(
+                                          first -> first == null ? managed : first))) {
                                 throw new IllegalStateException("Fails on one node");
                               }
                               return null;
                             }));
     int group = cluster.startFirst(4).catalog(0).createGroup("a", "flaky", 3).join();
     append(cluster.node(0), group, "old");
-    mayFail.set(true);
     append(cluster.node(0), group, "fatal");
 
     int sick =

@@ -182,9 +182,7 @@ final class MembershipTest {
       int master = cluster.master();
       int halted = cluster.other(master);
       int third = 6 - master - halted;
-      cluster.machine(master).failsAt = "nothing";
-      cluster.machine(third).failsAt = "nothing";
-      assertEquals(Status.OK, cluster.propose(master, "fail").status());
+      cluster.halt(halted);
       assertTrue(told.get(30, TimeUnit.SECONDS));
       ControlResult refused = change(cluster, master, 0, new MembershipChange.Remove(third));
       assertEquals(Status.NOT_CAUGHT_UP, refused.status());

@@ -177,7 +177,7 @@ final class ReadinessTest {
   }
 
   @Test
-  void aCorrectedMachineIsReadyBeforeItsGroupHasAMajority() throws Exception {
+  void aCorrectedMachineIsReadyAndServesWithTheVotesOfTheFaultyOnes() throws Exception {
     found(3, FRAGILE);
     int group = createGroup("bad", 3);
     cluster.node(0).propose(group, BAD, result -> {});
@@ -190,8 +190,8 @@ final class ReadinessTest {
           place,
           health -> !health.isReady() && health.toString().contains("has executed this instance"));
     }
-    await(0, health -> health.isReady() && !health.problems().isEmpty());
     cluster.node(0).ready().get(30, SECONDS);
+    assertEquals(Status.OK, cluster.node(0).propose(group, BAD).get(30, SECONDS).status());
     ExecutionException halted =
         assertThrows(ExecutionException.class, () -> cluster.node(1).ready().get(30, SECONDS));
     assertTrue(halted.getCause() instanceof NodeException why && why.status() == Status.HALTED);

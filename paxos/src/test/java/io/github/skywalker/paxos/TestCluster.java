@@ -11,6 +11,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
@@ -324,6 +325,11 @@ public final class TestCluster implements AutoCloseable {
   /** Returns the machine of a node in a group. */
   public Recorder machine(int id, int group) {
     return othersMachines.get(List.of(id, group));
+  }
+
+  /** Ends the replica of group 0 on a node, as a broken invariant does. */
+  void halt(int id) {
+    TestBed.current().inside(node(id)).find(0).groupLoop().post(new Event.Halt("as the test says"));
   }
 
   public void stop(int id) {

@@ -331,7 +331,7 @@ public final class HealthCheck {
       boolean mayBeBroken =
           !isStrict
               && finding.kind() == Kind.STOPPED
-              && (!group.life().hasEnded() || others(group).working() == 0);
+              && (!group.life().needsRestart() || others(group).working() == 0);
       return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
     }
     if (unopened.isEmpty() && ofNode == null) {
@@ -347,7 +347,7 @@ public final class HealthCheck {
 
   private static Finding stopped(LifeView life) {
     return life.isRebuilding() && !life.needsRestart()
-        ? new Finding(Kind.REBUILDS, "rebuilding on this node: " + life.reason())
+        ? new Finding(Kind.REBUILDS, "halted on this node, and rebuilding: " + life.reason())
         : new Finding(Kind.STOPPED, "halted on this node: " + life.reason());
   }
 

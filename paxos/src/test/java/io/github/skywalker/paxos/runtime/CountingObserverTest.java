@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.RepairCause;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -15,7 +16,15 @@ import org.junit.jupiter.api.Test;
 final class CountingObserverTest {
 
   private static final Map<Class<?>, Object> NUMBERS =
-      Map.of(int.class, 1, long.class, 2L, boolean.class, true);
+      Map.of(
+          int.class,
+          1,
+          long.class,
+          2L,
+          boolean.class,
+          true,
+          RepairCause.class,
+          RepairCause.NO_ROOM);
 
   /** Covers all methods of the interface, so that a new one cannot be forgotten. */
   @Test
