@@ -146,7 +146,11 @@ final class RebuildsRun {
     others(master).forEach(host -> host.occupyMachines(10 * lease));
     cluster.await("the repair", () -> table.state(master) == State.REBUILDING);
     cluster.pass(1);
-    cluster.require(!leads(master), "a rebuilding master hands over", "host %d", master.id());
+    cluster.require(
+        others(master).stream().anyMatch(this::leads),
+        "a rebuilding master hands over",
+        "host %d",
+        master.id());
   }
 
   private boolean leads(Host host) {

@@ -6,10 +6,16 @@ import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.testkit.sim.loads.TableMachine;
 import io.github.skywalker.testkit.sim.loads.TableMachine.Kind;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -121,6 +127,34 @@ final class VolumesRun {
   /** The volume has the size that the formula of the manual demands. Rules C13, C14. */
   private void halfIsOverwritten() {
     putAll(Kind.PUT, VOLUME_ROWS / 2, 3 * VOLUME_ROWS / 2);
+    table.checkpoint(writer);
+    cluster.pass(10);
+
+    long before = freeBytes(writer);
+    compact(writer, VOLUME_ROWS / 4);
+    cluster.await("the space of compacted files", () -> freeBytes(writer) > before - RESERVE / 2);
+  }
+
+  private static long freeBytes(Host host) {
+    try {
+      return host.disk().usableBytes(Path.of("/data").toAbsolutePath());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  /** Writes some rows again without a command, so that only the checkpoint has their old files. */
+  private void compact(Host host, int rows) {
+    Path home = TableMachine.homeOf(table.group());
+    try {
+      for (String name : host.disk().list(home).subList(0, rows)) {
+        byte[] row = Objects.requireNonNull(DurableFiles.read(host.disk(), home.resolve(name)));
+        host.disk().delete(home.resolve(name));
+        DurableFiles.write(host.disk(), home.resolve(name), row);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private void eventsGiveWay() {
