@@ -26,7 +26,8 @@ public interface Mirror extends FeedListener {
   byte[] question(String group, byte[] from) throws Exception;
 
   /**
-   * Adds the rows in the answer to a {@link #question}.
+   * Adds the rows in the answer to a {@link #question}. Rows beyond the prefix of the feed get no
+   * events, so drop them, and return empty.
    *
    * @return the key at which the next page begins. This page has all rows below it. Empty after the
    *     last page.

@@ -64,6 +64,11 @@ public final class VirtualClient implements AutoCloseable {
     return new Group(new RemoteGroup(GroupKey.of(name), destinations.router(), timeout));
   }
 
+  public void followCluster(String id) {
+    destinations.follow(id);
+    bed.awaitable(CompletableFuture.runAsync(() -> {}, loop)).join();
+  }
+
   public Feeds feeds() {
     return bed.awaitable(feeds);
   }

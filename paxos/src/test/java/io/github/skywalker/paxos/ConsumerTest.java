@@ -201,6 +201,28 @@ final class ConsumerTest {
   }
 
   @Test
+  void aRestoreIsToldInAGroupThatTheConsumerHadNotReachedAtTheBackup() throws Exception {
+    catchUp(cluster.ofType(), new Indexer());
+    cluster.create("later", "saved");
+    cluster.backUp();
+    catchUp(cluster.ofType(), new Indexer());
+    cluster.restore();
+
+    Reloader reloader = new Reloader("later");
+    catchUp(cluster.ofType(), reloader);
+    assertEquals(Map.of("later", Reason.HISTORY_CHANGED), reloader.errors);
+  }
+
+  @Test
+  void aCommitAloneLetsAConsumerLearnOfANewGroup() {
+    cluster.create("a");
+    cluster.ofGroup("a").commit(NAME, FeedPosition.START).join();
+    cluster.delete("a");
+    cluster.create("a");
+    assertEquals(Reason.HISTORY_CHANGED, errorOf(cluster.ofGroup("a")).reason());
+  }
+
+  @Test
   void anErrorInOneGroupLeavesTheOthersRunning() throws Exception {
     List.of("reloaded", "left out").forEach(cluster::create);
     List.of("reloaded", "left out").forEach(cluster::flood);
@@ -213,7 +235,9 @@ final class ConsumerTest {
     Wait.seconds(30).until(() -> listener.errors.size() == 2);
     assertEquals(
         Map.of("reloaded", Reason.FELL_BEHIND, "left out", Reason.FELL_BEHIND), listener.errors);
+    index.put("left out", Map.of("stale", 1));
     cluster.delete("left out");
+    Wait.seconds(30).until(() -> !index.containsKey("left out"));
     cluster.create("left out", "new");
 
     Wait.seconds(30).untilAsserted(() -> assertEquals(cluster.counts, index));

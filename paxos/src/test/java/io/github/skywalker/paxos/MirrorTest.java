@@ -176,6 +176,42 @@ final class MirrorTest {
   }
 
   @Test
+  void theCopyFollowsARestoreThatRevivesOneGroupAndLosesAnother() throws IOException {
+    cluster.create("kept", "k1");
+    cluster.create("revived", "k1");
+    cluster.backUp();
+    Copy copy = new Copy();
+    FeedSubscription subscription = cluster.ofType().mirror(copy);
+    awaitEqual(copy, subscription);
+    cluster.delete("revived");
+    cluster.create("lost", "k1");
+    write("kept", KEYS);
+    awaitEqual(copy, subscription);
+
+    cluster.restore();
+    awaitEqual(copy, subscription);
+  }
+
+  @Test
+  void aGroupOfAnotherTypeDoesNotTakeThePlaceOfADeletedOne() {
+    cluster.create("a", "k1");
+    Copy copy = new Copy();
+    FeedSubscription subscription = cluster.ofType().deliverOn(due::add).mirror(copy);
+    Wait.seconds(30).until(() -> !due.isEmpty()); // The first question is due.
+    cluster.delete("a");
+    cluster.nodes.catalog(0).createGroup("a", EchoMachine.TYPE, 3).join();
+
+    Wait.seconds(30)
+        .until(
+            () -> {
+              makeCalls();
+              return subscription.started().isDone();
+            });
+    subscription.started().join();
+    assertEquals(Map.of(), copy.groups);
+  }
+
+  @Test
   void aPageThatDoesNotAdvanceEndsTheSubscription() {
     cluster.create("a", "k1");
     FeedSubscription subscription =

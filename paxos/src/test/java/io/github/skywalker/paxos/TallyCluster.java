@@ -38,7 +38,7 @@ final class TallyCluster implements AutoCloseable {
   final Map<String, Map<String, Integer>> counts = new TreeMap<>();
 
   final ManagedCluster nodes;
-  VirtualClient client;
+  final VirtualClient client;
 
   TallyCluster(Path directory) throws IOException {
     this.directory = directory;
@@ -47,15 +47,12 @@ final class TallyCluster implements AutoCloseable {
         managed ->
             managed
                 .clientsMaySubscribe(true)
+                .groupType(EchoMachine.TYPE, group -> group.machine(new EchoMachine()))
                 .groupType(
                     TallyMachine.TYPE,
                     group ->
                         group.machine(new TallyMachine()).maxElectionDelay(Duration.ofMillis(100)));
     nodes.startFirst(3);
-    connect();
-  }
-
-  private void connect() {
     client = VirtualClient.connect(Duration.ofSeconds(30), nodes.address(0), nodes.address(1));
   }
 
@@ -119,8 +116,7 @@ final class TallyCluster implements AutoCloseable {
       restore.createNode(hosts.get(place).address(), nodes.dataDirectory(place));
     }
     nodes.startFirst(3);
-    client.close();
-    connect();
+    client.followCluster(catalog().layout().clusterId());
     counts.clear();
     counts.putAll(saved);
   }

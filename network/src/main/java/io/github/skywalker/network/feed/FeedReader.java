@@ -49,8 +49,11 @@ final class FeedReader {
   /** The groups that wait for room in the queue. */
   private final Set<GroupCursor> paused = new LinkedHashSet<>();
 
-  /** A node with an old catalog may still list these groups. */
+  /** The deletions since the last listing began. The listing may still have these groups. */
   private final Set<Integer> deleted = new HashSet<>();
+
+  /** The deletions before the present listing began. Only a restore can put them into it. */
+  private Set<Integer> deletedBefore = Set.of();
 
   private final Watches<?>.Watcher newGroups;
   private final Runnable resume;
@@ -164,6 +167,7 @@ final class FeedReader {
   private void list(boolean isFirst) {
     isListing = true;
     isListingDue = false;
+    deletedBefore = Set.copyOf(deleted);
     call(
         () -> feeds.calls.list(selection.type()),
         all -> {
@@ -187,13 +191,10 @@ final class FeedReader {
   }
 
   private void listed(FeedAnswer all, boolean isFirst) {
+    deleted.removeAll(deletedBefore);
     List<GroupCursor> added = new ArrayList<>();
     for (FeedAnswer.Listed group : all.getGroupsList()) {
       GroupKey key = GroupKey.of(group.getName());
-      GroupCursor former = cursors.get(key);
-      if (former != null && former.isLeftOut() && former.watch.getGroup() < group.getId()) {
-        noteDeletion(group.getName(), former.watch.getGroup()); // It has no watch that would tell.
-      }
       if (!cursors.containsKey(key) && !deleted.contains(group.getId())) {
         GroupCursor cursor = new GroupCursor(this, key);
         cursor.watch.setGroup(group.getId());

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** The place of a subscription in one group. Rule O3. Thread: the loop. */
 final class GroupCursor {
 
+  /** The pause between two checks whether a group that is left out still exists. */
+  private static final long LEFT_OUT_NANOS = 2_000_000_000L;
+
   final GroupKey key;
   final FeedPoll.Watch.Builder watch = FeedPoll.Watch.newBuilder();
 
@@ -54,10 +57,6 @@ final class GroupCursor {
 
   String name() {
     return name;
-  }
-
-  boolean isLeftOut() {
-    return isLeftOut;
   }
 
   /** Ends the cursor for good. */
@@ -144,6 +143,10 @@ final class GroupCursor {
   }
 
   private void received(Result result) {
+    if (isLeftOut && result.getKind() != Result.Kind.NO_GROUP) {
+      reader.later(LEFT_OUT_NANOS, this::awaitDeletion);
+      return;
+    }
     switch (result.getKind()) {
       case EVENTS -> {
         // Many groups can answer at once. Their events are asked for again if there is no room.
@@ -217,7 +220,17 @@ final class GroupCursor {
       reader.fail(error);
     } else {
       isLeftOut = true;
+      if (pages != null) {
+        queue.addDeletion(name); // The copy would stay incomplete.
+      }
       reader.noteStarted(this);
+      awaitDeletion();
+    }
+  }
+
+  private void awaitDeletion() {
+    if (!isStopped) {
+      watcher.await(watch);
     }
   }
 
@@ -229,7 +242,8 @@ final class GroupCursor {
     } else if (reader.consumer == null) {
       followFrom(position);
     } else {
-      call(reader.consumer.commit(position), done -> attach(done, done.hasGroup(), position));
+      call(
+          reader.consumer.commit(position), done -> attach(done, done.getNeedsCatalog(), position));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.github.skywalker.network.feed;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.Mirror;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.proto.EventPosition;
@@ -120,7 +121,10 @@ final class PageLoader {
 
   private void answered(FeedAnswer page) {
     EventPosition reached = cursor.watch.getAfter();
-    if (isFirstPage) {
+    if (reader.selection.group() == null
+        && !page.getGroup().getType().equals(reader.selection.type())) {
+      cursor.refused(Reason.NO_GROUP, "its name belongs to a group of another type");
+    } else if (isFirstPage) {
       if (page.hasGroup()) {
         cursor.watch.setGroup(page.getGroup().getId());
       }

@@ -54,21 +54,35 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
         ConsumerPosition.newBuilder()
             .setName(checkConsumer(consumer))
             .setPosition(FeedCodec.write(position));
-    return call(FeedCall.newBuilder().setCommit(next)).thenAccept(answer -> {});
+    return call(FeedCall.newBuilder().setCommit(next))
+        .thenCompose(
+            done ->
+                done.getNeedsCatalog()
+                    ? feeds
+                        .calls
+                        .changeConsumer(change(consumer).setAttach(done.getGroup().getId()))
+                        .exceptionally(nextCommitTriesAgain -> done)
+                    : CompletableFuture.completedFuture(done))
+        .thenAccept(answer -> {});
   }
 
   @Override
   public CompletableFuture<Void> removeConsumer(String consumer) {
-    return call(FeedCall.newBuilder().setRemove(checkConsumer(consumer)))
+    FeedCall remove = FeedCall.newBuilder().setRemove(checkConsumer(consumer)).build();
+    return call(remove.toBuilder().setCheck(FeedCall.Check.HISTORY))
         .thenCompose(
-            removed ->
-                removed.getNeedsCatalog()
-                    ? feeds.calls.changeConsumer(
-                        ConsumerChange.newBuilder()
-                            .setConsumer(consumer)
-                            .setDetach(removed.getGroup().getId()))
-                    : CompletableFuture.completedFuture(removed))
+            first ->
+                first.getNeedsCatalog()
+                    ? feeds
+                        .calls
+                        .changeConsumer(change(consumer).setDetach(first.getGroup().getId()))
+                        .thenCompose(detached -> call(remove.toBuilder()))
+                    : CompletableFuture.completedFuture(first))
         .thenAccept(answer -> {});
+  }
+
+  private static ConsumerChange.Builder change(String consumer) {
+    return ConsumerChange.newBuilder().setConsumer(consumer);
   }
 
   @Override

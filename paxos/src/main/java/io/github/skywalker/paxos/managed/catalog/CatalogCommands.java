@@ -309,6 +309,7 @@ public final class CatalogCommands {
             .setReplicas(lost.getReplicas())
             .setPreferredZone(lost.getPreferredZone())
             .addAllConsumers(lost.getConsumersList())
+            .addAllEarlierConsumers(lost.getConsumersList())
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
             .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())

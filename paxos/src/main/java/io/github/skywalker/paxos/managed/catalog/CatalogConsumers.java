@@ -154,6 +154,8 @@ public final class CatalogConsumers {
         group.toBuilder()
             .clearConsumers()
             .addAllConsumers(without(group.getConsumersList(), name))
+            .clearEarlierConsumers()
+            .addAllEarlierConsumers(without(group.getEarlierConsumersList(), name))
             .build());
     forget(name, earlier -> earlier.getName().equals(group.getName()));
     if (find(type, name) != null

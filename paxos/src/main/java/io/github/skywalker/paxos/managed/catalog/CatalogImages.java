@@ -155,6 +155,7 @@ public final class CatalogImages {
                 .setReplicas(group.getReplicas())
                 .setPreferredZone(group.getPreferredZone())
                 .addAllConsumers(group.getConsumersList())
+                .addAllEarlierConsumers(group.getConsumersList())
                 .addAllCopied(group.getCopiedList())
                 .addAllRecoveries(group.getRecoveriesList())
                 .addAllFounders(members)

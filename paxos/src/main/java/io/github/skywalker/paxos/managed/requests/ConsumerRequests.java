@@ -85,10 +85,19 @@ record ConsumerRequests(ClusterView view) {
       return GroupCalls.historyOf(group, call.getRegister())
           .thenCompose(stored -> register(call, row, group, stored));
     }
-    boolean mustDetach =
-        call.hasRemove() && (reachesCatalog() || row.getConsumersList().contains(call.getRemove()));
+    // The catalog comes first. Otherwise its failure would leave a consumer without its position.
+    if (call.hasRemove()
+        && call.getCheck() != FeedCall.Check.NOTHING
+        && (reachesCatalog() || row.getConsumersList().contains(call.getRemove()))) {
+      return CompletableFuture.completedFuture(
+          FeedAnswer.newBuilder().setNeedsCatalog(true).build());
+    }
+    boolean mustAttach =
+        call.hasCommit()
+            && !row.getConsumersList().contains(call.getCommit().getName())
+            && reachesCatalog();
     return GroupCalls.serve(group, call, history)
-        .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustDetach).build());
+        .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustAttach).build());
   }
 
   private CompletableFuture<FeedAnswer> register(
@@ -98,12 +107,14 @@ record ConsumerRequests(ClusterView view) {
     boolean hadName =
         call.getCheck() == FeedCall.Check.HISTORY_AND_NAME
             && consumers().untoldTo(name).anyMatch(each -> each.getName().equals(row.getName()));
-    if (stored == 0 ? hadName : stored != history) {
-      String change = stored == 0 ? "deleted and created again" : "restored or recovered";
+    boolean isEarlier =
+        stored == 0 ? row.getEarlierConsumersList().contains(name) : stored != history;
+    if (isEarlier || (stored == 0 && hadName)) {
+      String change = isEarlier ? "restored or recovered" : "deleted and created again";
       return CompletableFuture.completedFuture(
           FeedAnswer.newBuilder().setHistoryChanged("the group was " + change + REMEDY).build());
     }
-    // Groups serve without the catalog. The next subscription attaches the consumer then.
+    // Groups serve without the catalog. A later commit attaches the consumer then.
     boolean mustAttach = (hadName || !row.getConsumersList().contains(name)) && reachesCatalog();
     return GroupCalls.serve(group, call, history)
         .thenApply(answer -> answer.toBuilder().setNeedsCatalog(mustAttach).build());

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.checks;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
@@ -84,6 +85,16 @@ public final class ReferenceExecution {
    */
   private record SkipCall(int node, Command command, Set<Integer> objectors) {}
 
+  /** The other groups with the same machines. */
+  interface Type {
+    /** Whether a node has had a machine of an older group. */
+    boolean hasHadOtherReplica(int node, int group);
+
+    /** Whether the operator has raised another group to a version. */
+    boolean mayHaveReached(int version, int group);
+  }
+
+  private final Type type;
   private final GroupOracle group;
   private final ChosenLog log;
   private final Judge judge;
@@ -114,7 +125,9 @@ public final class ReferenceExecution {
       GroupOracle group,
       Fabric fabric,
       Map<Integer, Integer> highestVersions,
-      boolean risesByItself) {
+      boolean risesByItself,
+      Type type) {
+    this.type = type;
     this.mayRise = risesByItself;
     this.group = group;
     this.log = group.chosen();
@@ -200,6 +213,11 @@ public final class ReferenceExecution {
   public int version() {
     update();
     return versions.lastEntry().getValue();
+  }
+
+  /** Whether the operator has asked for a raise that has led to a version. */
+  boolean wasRaisedTo(int version) {
+    return mayRise && version() >= version;
   }
 
   /** Whether an instance lies between a skipped command and its skip. Rule K5. */
@@ -350,8 +368,12 @@ public final class ReferenceExecution {
 
   private void raise(long instance, VersionRaise raise) {
     int version = raise.versions().get(StateMachine.FIRST_USER_MACHINE_ID);
+    boolean isNew = chosen.isEmpty() && group.group() > Catalog.GROUP; // Rule U7.
     for (int member : log.members(raise.epoch())) {
-      if (highestVersions.getOrDefault(member, 0) < version && !group.hasWitness(member)) {
+      // A new group does not wait for a member whose versions the cluster may never have seen.
+      boolean counts =
+          !group.hasWitness(member) && !(isNew && !type.hasHadOtherReplica(member, group.group()));
+      if (highestVersions.getOrDefault(member, 0) < version && counts) {
         fail(
             "a version rises only when all members have it",
             "instance %d raises it to %d, which node %d has never had",
@@ -360,7 +382,7 @@ public final class ReferenceExecution {
             member);
       }
     }
-    if (!mayRise) {
+    if (!mayRise && !(isNew && type.mayHaveReached(version, group.group()))) {
       fail("a version rises only as the options say", "instance %d raises it", instance);
     }
     if (version > versions.lastEntry().getValue()) {

@@ -41,6 +41,10 @@ public final class ReleasedMachines {
   private final Map<SimProcess, Integer> running = new HashMap<>();
   private final Map<SimProcess, Long> startedAt = new HashMap<>();
   private final Map<Integer, Integer> highestByNode = new HashMap<>();
+
+  /** The oldest group for which each node has created a machine. */
+  private final Map<Integer, Integer> firstGroups = new HashMap<>();
+
   private final Map<Integer, ReferenceExecution> references = new TreeMap<>();
   private final Map<Place, ReleasedMachine> machines = new HashMap<>();
   private final Map<Place, ReleasedMachine.Stored> files = new HashMap<>();
@@ -98,7 +102,21 @@ public final class ReleasedMachines {
     return references.computeIfAbsent(
         group,
         id ->
-            new ReferenceExecution(oracle.group(id), script.fabric, highestByNode, risesByItself));
+            new ReferenceExecution(
+                oracle.group(id), script.fabric, highestByNode, risesByItself, new OtherGroups()));
+  }
+
+  private final class OtherGroups implements ReferenceExecution.Type {
+    @Override
+    public boolean hasHadOtherReplica(int node, int group) {
+      return firstGroups.getOrDefault(node, group) < group;
+    }
+
+    @Override
+    public boolean mayHaveReached(int version, int group) {
+      return references.entrySet().stream()
+          .anyMatch(other -> other.getKey() != group && other.getValue().wasRaisedTo(version));
+    }
   }
 
   /** Adds a new machine to the options of a group. */
@@ -128,6 +146,7 @@ public final class ReleasedMachines {
     script.fabric.trace().line(host.id(), "[%d] creates a machine of version %d", group, version);
     machines.put(place, machine);
     halts.remove(place);
+    firstGroups.merge(host.nodeId(), group, Math::min);
     highestByNode.merge(host.nodeId(), version, Math::max);
     if (oracle.group(group) != null) {
       oracle.group(group).observed(host).renewed();

@@ -13,6 +13,7 @@ import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.testkit.sim.checks.Booking;
 import io.github.skywalker.testkit.sim.checks.Bookings;
 import io.github.skywalker.testkit.sim.checks.CheckedListener;
+import io.github.skywalker.testkit.sim.checks.CheckedMirror;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.ClientProcess;
 import io.github.skywalker.testkit.sim.world.Feature;
@@ -57,13 +58,18 @@ public final class Subscribers {
   private record Running(
       Home home, @Nullable String group, CheckedListener listener, FeedSubscription subscription) {}
 
+  /** A mirror of the type. */
+  private record Mirroring(Home home, CheckedMirror mirror, FeedSubscription subscription) {}
+
   private final Script script;
   private final Agenda agenda;
   private final CatalogOperator operator;
   private final Bookings bookings;
   private final FeedOptions options;
+  private final ClientProcess process;
   private final Home client;
   private final List<Running> running = new ArrayList<>();
+  private final List<Mirroring> mirrors = new ArrayList<>();
 
   /** A recent position that any subscriber has got in each group. */
   private final Map<String, FeedPosition> seen = new TreeMap<>();
@@ -88,7 +94,7 @@ public final class Subscribers {
     this.operator = operator;
     this.bookings = bookings;
     this.options = options;
-    ClientProcess process =
+    this.process =
         new ClientProcess(script, script.hosts, new RequestRouter.Limits(1_000, 1 << 20));
     this.client = new Home("the client", process.feeds(), () -> true, Runnable::run);
   }
@@ -96,6 +102,7 @@ public final class Subscribers {
   public void begin() {
     agenda.recur("subscribe", script.swarm.leaseNanos, this::subscribe);
     agenda.recur("cut the client", 2 * script.swarm.leaseNanos, this::cutClient);
+    agenda.recur("mirror", 6 * script.swarm.leaseNanos, this::replaceMirror);
   }
 
   private Host anyHost(SplittableRandom random) {
@@ -290,15 +297,7 @@ public final class Subscribers {
             + "\")";
     CheckedListener listener =
         new CheckedListener(description, bookings, script.fabric.figures(), prefix, terms);
-    long slowness = random.nextInt(3) == 0 ? 4 * script.swarm.leaseNanos : script.swarm.hopNanos;
-    Executor executor =
-        task ->
-            script
-                .fabric
-                .scheduler()
-                .after(
-                    agenda.hasStopped() ? 0 : random.nextLong(slowness),
-                    () -> home.caller.accept(task));
+    Executor executor = executorOn(home, random);
     FeedSubscription subscription =
         feed.withPrefix(prefix.getBytes(UTF_8)).deliverOn(executor).listen(listener);
     running.add(new Running(home, group, listener, subscription));
@@ -317,7 +316,77 @@ public final class Subscribers {
                 });
   }
 
+  private Executor executorOn(Home home, SplittableRandom random) {
+    long slowness = random.nextInt(3) == 0 ? 4 * script.swarm.leaseNanos : script.swarm.hopNanos;
+    return task ->
+        script
+            .fabric
+            .scheduler()
+            .after(
+                agenda.hasStopped() ? 0 : random.nextLong(slowness),
+                () -> home.caller.accept(task));
+  }
+
+  /* Mirrors. */
+
+  private void replaceMirror(SplittableRandom random) {
+    closeMirrors();
+    Host host = anyHost(random);
+    mirror(random, host.isOpen() && random.nextBoolean() ? homeOn(host) : client);
+  }
+
+  /** Mirrors all groups on the client, which outlasts a recovery and a restore. */
+  public void mirrorOnClient() {
+    mirror(script.random.split(), client);
+  }
+
+  private void mirror(SplittableRandom random, Home home) {
+    CheckedMirror mirror =
+        new CheckedMirror("the mirror on " + home.name, bookings, script.fabric.figures());
+    FeedSubscription subscription =
+        home.feeds.type(ManagedHosts.TYPE).deliverOn(executorOn(home, random)).mirror(mirror);
+    mirrors.add(new Mirroring(home, mirror, subscription));
+    var unused =
+        subscription
+            .ended()
+            .whenComplete(
+                (none, failure) -> {
+                  if (failure != null && home.isOpen.getAsBoolean()) {
+                    script.fabric.judge().fail("a mirror never ends", "%s: %s", mirror, failure);
+                  }
+                });
+  }
+
+  /** See {@link CheckedMirror#noteRestore}. */
+  public void noteRestore() {
+    mirrors.forEach(each -> each.mirror.noteRestore());
+  }
+
+  /** Lets the client use the restored cluster of a host. */
+  public void followCluster(Host host) {
+    process.destinations().follow(ManagedHosts.clusterOf(host));
+  }
+
+  private void closeMirrors() {
+    mirrors.forEach(each -> each.home.caller.accept(each.subscription::close));
+  }
+
+  private @Nullable String missingInMirror() {
+    for (Mirroring each : mirrors) {
+      for (CatalogOperator.Created group : operator.groups()) {
+        if (!group.isDeleted && !each.mirror.hasAll(group.name)) {
+          return "the state of " + group.name + " in " + each.mirror;
+        }
+      }
+    }
+    return null;
+  }
+
+  /* The end. */
+
   private void dropEnded() {
+    mirrors.removeIf(
+        each -> !each.home.isOpen.getAsBoolean() || each.subscription.ended().isDone());
     running.forEach(each -> seen.putAll(each.listener.positions()));
     running.removeIf(
         each -> !each.home.isOpen.getAsBoolean() || each.subscription.ended().isDone());
@@ -351,7 +420,7 @@ public final class Subscribers {
         }
       }
     }
-    return null;
+    return missingInMirror();
   }
 
   private static void close(Running one) {
@@ -361,11 +430,12 @@ public final class Subscribers {
   /** Closes all subscriptions, and waits for their ends. */
   public void closeAll() {
     running.forEach(Subscribers::close);
+    closeMirrors();
     script.await(
         "the end of all subscriptions",
         () -> {
           dropEnded();
-          return running.isEmpty();
+          return running.isEmpty() && mirrors.isEmpty();
         });
   }
 }

@@ -5,6 +5,8 @@ import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
+import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.testkit.sim.checks.Booking;
 import io.github.skywalker.testkit.sim.checks.Bookings;
@@ -48,6 +50,8 @@ final class FeedsRun {
 
   /** A mixed run emits lost events again only up to this number, as an early backup loses many. */
   private static final int MAX_REGROWTH = 12;
+
+  private static final String ABSENT_CONSUMER = "absent";
 
   private final Script script;
   private final Agenda agenda;
@@ -145,12 +149,42 @@ final class FeedsRun {
       return;
     }
     String name = anyName();
+    FeedPosition position = newest(name);
+    script.call("a commit", () -> feedOf(name).commit(ABSENT_CONSUMER, position));
     if (script.random.nextBoolean()) {
       try (SimulatedBackup backup = backUp()) {
         restore(name, backup, () -> {});
       }
     } else {
       recover(name);
+    }
+    expectNewHistory(name);
+  }
+
+  private GroupFeed feedOf(String name) {
+    return Script.node(anyHost()).feeds().group(name);
+  }
+
+  /** A consumer that was down cannot know whether it has seen lost events. Rule O12. */
+  private void expectNewHistory(String name) {
+    CompletableFuture<FeedException.Reason> reason = new CompletableFuture<>();
+    FeedSubscription subscription =
+        feedOf(name)
+            .forConsumer(ABSENT_CONSUMER)
+            .deliverOn(task -> script.fabric.scheduler().after(0, task))
+            .listen(event -> {});
+    var unused =
+        subscription
+            .started()
+            .whenComplete(
+                (none, failure) ->
+                    reason.complete(failure instanceof FeedException end ? end.reason() : null));
+    script.await("the start of a consumer", reason::isDone);
+    if (!script.hasFailed() && reason.join() != FeedException.Reason.HISTORY_CHANGED) {
+      script
+          .fabric
+          .judge()
+          .fail(CheckedListener.NO_GAP, "a consumer of an earlier history gets %s", reason.join());
     }
   }
 
@@ -242,6 +276,7 @@ final class FeedsRun {
         script.hosts.stream().filter(host -> members.contains(host.nodeId())).toList();
     clients.write(anyHost(), former, 1);
     script.hosts.forEach(subscribers::followAll);
+    subscribers.mirrorOnClient();
     transfer();
 
     group.end();
@@ -306,7 +341,11 @@ final class FeedsRun {
     script.fabric.figures().count("last task: restore with transfers");
     clients.write(anyHost(), operator.idOf(name), 1);
     FeedPosition lost = script.swarm.hasEvents() ? newest(name) : FeedPosition.START;
+    if (script.swarm.hasEvents()) {
+      subscribers.mirrorOnClient();
+    }
     awaitArrivals();
+    subscribers.noteRestore();
     try {
       for (BackupManifest.Group group : backup.restore(managed).groups()) {
         bookings.rewind(group.id(), group.instance());
@@ -326,6 +365,7 @@ final class FeedsRun {
       awaitArrivals();
       return;
     }
+    subscribers.followCluster(anyHost());
     subscribers.followAll(anyHost());
     awaitArrivals();
     expectEnd(name, lost);

@@ -74,6 +74,7 @@ final class RebuildsRun {
 
   private void restart(Host host) {
     script.crash(host);
+    table.noteCrash(host);
     host.start();
   }
 
@@ -181,15 +182,12 @@ final class RebuildsRun {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    // The others are too busy for a checkpoint, so the repair outlasts a restart.
-    write(writer, 1);
-    others(victim).forEach(host -> host.occupyMachines(20 * script.swarm.leaseNanos));
+    cluster.part(List.of(victim), others(victim)); // So that the repair cannot end.
     restart(victim);
     cluster.await("the mark of the repair", () -> table.exists(victim, "damaged"));
     restart(victim);
-    cluster.pass(2);
-    State state = table.state(victim);
-    cluster.require(state == State.REBUILDING, "a restart does not end a repair", "%s", state);
+    cluster.await("the repair after a restart", () -> table.state(victim) == State.REBUILDING);
+    script.fabric.conditions().healAll();
     disturb(victim, writer);
   }
 

@@ -127,6 +127,11 @@ final class TableCluster {
     }
   }
 
+  /** Notes that a host has lost the state after its checkpoint. Its log still has the values. */
+  void noteCrash(Host host) {
+    executed.remove(host);
+  }
+
   /** Returns a file in the directory of the group. */
   Path file(String name) {
     return Path.of("/data")
