@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -180,6 +181,7 @@ final class ConsumerTest {
   }
 
   @Test
+  @Tag("extended")
   void afterARestoreAConsumerEndsUntilItHasCommittedANewPosition() throws Exception {
     loseEventsByARestore();
     for (String group : List.of("", "a", "a")) {
@@ -193,6 +195,7 @@ final class ConsumerTest {
   }
 
   @Test
+  @Tag("extended")
   void aListenerThatTakesErrorsRepairsItsDataAfterARestore() throws Exception {
     loseEventsByARestore();
     Reloader reloader = new Reloader("a");
@@ -201,6 +204,7 @@ final class ConsumerTest {
   }
 
   @Test
+  @Tag("extended")
   void aRestoreIsToldInAGroupThatTheConsumerHadNotReachedAtTheBackup() throws Exception {
     catchUp(cluster.ofType(), new Indexer());
     cluster.create("later", "saved");

@@ -176,6 +176,7 @@ final class MirrorTest {
   }
 
   @Test
+  @Tag("extended")
   void theCopyFollowsARestoreThatRevivesOneGroupAndLosesAnother() throws IOException {
     cluster.create("kept", "k1");
     cluster.create("revived", "k1");

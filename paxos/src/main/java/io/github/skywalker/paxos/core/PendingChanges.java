@@ -8,6 +8,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -238,8 +239,7 @@ final class PendingChanges {
         behind.add(member);
       }
     }
-    List<Member> full =
-        next.get().members().stream().filter(member -> !isWitness.test(member.nodeId())).toList();
+    List<Integer> full = MemberRoles.of(next.get(), isWitness).full();
     if (full.isEmpty()) { // Rule W2.
       return Optional.of(
           new Refusal(Status.CONFLICT, "the change leaves only witnesses, which cannot lead"));
@@ -253,7 +253,7 @@ final class PendingChanges {
                   + " vote: "
                   + behind));
     }
-    if (!force && behind.containsAll(full)) {
+    if (!force && behind.stream().map(Member::nodeId).toList().containsAll(full)) {
       return Optional.of(
           new Refusal(
               Status.NOT_CAUGHT_UP,

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ final class Sightings {
             .orElse(0);
     List<SurveyAnswer.OpenReplica> ahead =
         all.stream().filter(replica -> replica.getChosenUpTo() > reached).toList();
-    return row.getMembersList().stream().anyMatch(node -> !isWitness.test(node) && !runs(node))
+    return !MemberRoles.of(row.getMembersList(), isWitness).full().stream().allMatch(this::runs)
         && !ahead.isEmpty()
         && ahead.stream().allMatch(witness -> witness.getDeletedUpTo() > reached);
   }

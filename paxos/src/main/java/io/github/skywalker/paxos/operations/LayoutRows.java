@@ -6,6 +6,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.CallClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -204,7 +205,7 @@ public final class LayoutRows {
             .with("members", members)
             .with("addresses", members.stream().map(this::address).toList())
             .with("zones", members.stream().map(this::zone).toList())
-            .with("witnesses", members.stream().filter(this::isWitness).toList())
+            .with("witnesses", MemberRoles.of(members, this::isWitness).witnesses())
             .with(
                 "absent",
                 replicas.stream()

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogMove;
@@ -121,7 +122,7 @@ public final class CatalogState {
 
   /** Returns the members of a group that are not witnesses. */
   public List<Integer> fullMembers(CatalogGroup group) {
-    return group.getMembersList().stream().filter(node -> !isWitness(node)).toList();
+    return MemberRoles.of(group.getMembersList(), this::isWitness).full();
   }
 
   /**
