@@ -150,6 +150,9 @@ public final class ServiceProcesses implements AutoCloseable {
     if (launchers.stream().anyMatch(Process::isAlive)) {
       launched.values().forEach(node -> node.onExit().join());
     }
-    children.forEach(process -> process.destroyForcibly().onExit().join());
+    // For a process that has ended long ago, onExit can wait for another one with the same id.
+    children.stream()
+        .filter(Process::isAlive)
+        .forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

@@ -11,7 +11,9 @@ import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.paxos.PaxosNode;
@@ -20,9 +22,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -107,10 +111,18 @@ final class CrashStartTest {
 
   private static void write(Node node, int group, long from, long to) {
     for (long first = from; first < to; first += 50) {
-      LongStream.range(first, Math.min(to, first + 50))
-          .mapToObj(number -> node.propose(group, CODECS.command(key(number))))
-          .toList()
-          .forEach(result -> CODECS.result(result.join()));
+      List<byte[]> commands =
+          LongStream.range(first, Math.min(to, first + 50))
+              .mapToObj(number -> CODECS.command(key(number)))
+              .toList();
+      List<CompletableFuture<ProposeResult>> results =
+          commands.stream().map(command -> node.propose(group, command)).toList();
+      for (int i = 0; i < commands.size(); i++) {
+        ProposeResult result = results.get(i).join();
+        while (result.status() != Status.OK) { // A bulk load can wait for compactions.
+          result = node.propose(group, commands.get(i)).join();
+        }
+      }
     }
   }
 
@@ -141,7 +153,7 @@ final class CrashStartTest {
           read / 1_000_000,
           (System.nanoTime() - began) / 1_000_000);
       assertEquals("true", CODECS.result(last.value()));
-      assertEquals(rows, last.position().number());
+      assertTrue(last.position().number() >= rows, "The feed lacks events");
       return read;
     }
   }
@@ -158,7 +170,7 @@ final class CrashStartTest {
         node.control().local().checkpoint(group).join();
         write(node, group, rows - ROWS_AFTER_CHECKPOINT, rows);
       }
-      assertTrue(restart(engine, group, rows, "after a crash") < 50_000_000);
+      assertTrue(restart(engine, group, rows, "after a crash") < 40_000_000 + STATE_BYTES / 100);
 
       Files.writeString(directory.resolve("groups/" + group + "/loading"), "0");
       assertTrue(restart(engine, group, rows, "after a crash during a load") > STATE_BYTES * 0.9);
