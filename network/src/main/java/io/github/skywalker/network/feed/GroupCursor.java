@@ -108,7 +108,7 @@ final class GroupCursor {
     } else if (!answer.getHistoryChanged().isEmpty()) {
       refused(Reason.HISTORY_CHANGED, answer.getHistoryChanged());
     } else {
-      attach(answer, answer.getNeedsCatalog(), firstPosition(answer));
+      attach(answer, firstPosition(answer));
     }
   }
 
@@ -242,14 +242,13 @@ final class GroupCursor {
     } else if (reader.consumer == null) {
       followFrom(position);
     } else {
-      call(
-          reader.consumer.commit(position), done -> attach(done, done.getNeedsCatalog(), position));
+      call(reader.consumer.commit(position), done -> attach(done, position));
     }
   }
 
   /** Lists a named consumer in the catalog if necessary, and then follows the group. */
-  private void attach(FeedAnswer answer, boolean isNeeded, EventPosition position) {
-    if (isNeeded && reader.consumer != null) {
+  private void attach(FeedAnswer answer, EventPosition position) {
+    if (answer.getNeedsCatalog() && reader.consumer != null) {
       reader.consumer.attach(answer.getGroup().getId(), () -> followFrom(position));
     } else {
       followFrom(position);

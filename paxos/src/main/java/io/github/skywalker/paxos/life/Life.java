@@ -454,16 +454,14 @@ public final class Life {
                 + ", and two repairs of this replica have failed. The last one: "
                 + reason,
             false);
-        proceed();
       } else {
         out.add(new LifeEffect.Warn("a repair has failed, and is tried once more: " + reason));
-        proceed();
       }
+      proceed();
     }
 
     /* Surveys. */
 
-    /** Begins a series of surveys. The answers to an earlier series no longer count. */
     @Override
     public void tick(long ticket) {
       polls.tick(ticket);
