@@ -18,6 +18,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ClusterControl {
 
+  /**
+   * The file of {@link #readCheckpoint} from which {@code ClusterBackup} reads the log of a group
+   * with messages. Only that class knows its offsets and its content, and a piece can be longer
+   * than requested. It exists from format 5 on.
+   */
+  int LOG_FILE = Integer.MAX_VALUE;
+
   /** The most groups in one {@link NodeReport}. */
   int MAX_SHOWN_GROUPS = 100;
 
@@ -200,7 +207,8 @@ public interface ClusterControl {
    * @param group the id of the group
    * @param instance the instance of the checkpoint, as {@link NodeControl#checkpoint} has returned
    *     it
-   * @param file 0 for the manifest, or the position of a file in the manifest, from 1 up
+   * @param file 0 for the manifest, the position of a file in the manifest, from 1 up, or {@link
+   *     #LOG_FILE}
    * @param offset where the piece begins in the file
    * @param length the size of the piece; at most half of {@link NodeOptions#maxFrameBytes} is read
    * @return the piece. It is shorter than requested at the end of the file. The future fails with

@@ -86,6 +86,7 @@ public final class Applier {
   private final ValueReader log;
   private final ApplyListener listener;
   private volatile long appliedUpTo;
+  private volatile long addedUpTo;
   private volatile Skips skips = Skips.NONE;
 
   /** The time that was last passed to {@link ApplyListener#wakeUpAt}. Thread: apply loop. */
@@ -143,6 +144,7 @@ public final class Applier {
    * @param callers the callers that wait for the entries
    */
   public void add(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+    addedUpTo = instance;
     int bytes = value.bytes().length;
     queue.addValue(
         new ApplyQueue.QueuedValue(
@@ -431,6 +433,7 @@ public final class Applier {
    *     be wrong if the process has crashed while the machines were loading a checkpoint.
    */
   public void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    addedUpTo = Math.max(addedUpTo, instance);
     queue.restore(
         instance,
         () -> {
@@ -688,6 +691,11 @@ public final class Applier {
    */
   public long heldUpTo() {
     return machines.heldUpTo();
+  }
+
+  /** Returns a chosen instance beyond which no machine and no feed has come. Thread: any. */
+  public long reachedUpTo() {
+    return Math.max(addedUpTo, heldUpTo());
   }
 
   /** Returns the last applied instance. Thread: any. */

@@ -148,6 +148,15 @@ final class PackedQueue {
     other.size = 0;
   }
 
+  /** Returns the number of arrays whose labels do not exceed one. */
+  int countUpTo(long label) {
+    return packs.stream()
+            .filter(pack -> pack.label <= label)
+            .mapToInt(pack -> pack.end - pack.first)
+            .sum()
+        + (looseLabel <= label ? loose.size() : 0);
+  }
+
   long firstLabel() {
     return packs.isEmpty() ? looseLabel : packs.element().label;
   }

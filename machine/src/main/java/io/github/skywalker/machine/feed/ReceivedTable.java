@@ -171,6 +171,11 @@ public final class ReceivedTable {
     return first;
   }
 
+  /** Whether no delivery has ever arrived. */
+  public synchronized boolean isEmpty() {
+    return senders.isEmpty();
+  }
+
   synchronized void captureInto(HeldMessages image) {
     for (Sender sender : senders.values()) {
       image.bare.addReceived(sender.state);

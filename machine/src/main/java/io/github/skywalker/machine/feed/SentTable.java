@@ -166,12 +166,14 @@ public final class SentTable {
       target.state.setBound(step.getTo());
     } else {
       hasDeletedTarget = true;
-      target
-          .state
-          .clearBound()
-          .clearStreams()
-          .clearRequired()
-          .setAbandoned(target.state.getAnswered() + target.waiting.size());
+      int offered =
+          step.hasOfferedUpTo()
+              ? target.waiting.countUpTo(step.getOfferedUpTo())
+              : target.waiting.size();
+      target.state.clearBound().clearStreams().setAbandoned(target.state.getAnswered() + offered);
+      if (offered == target.waiting.size()) {
+        target.state.clearRequired();
+      }
       forgetIfUnused(target);
     }
   }
@@ -261,6 +263,11 @@ public final class SentTable {
     if (!target.state.hasBound() && target.waiting.isEmpty()) {
       targets.remove(target.state.getTarget());
     }
+  }
+
+  /** Whether no message waits, and no name has ever been bound. */
+  public synchronized boolean isEmpty() {
+    return targets.isEmpty() && !hasDeletedTarget;
   }
 
   /** Returns the names that are bound or have waiting messages. */

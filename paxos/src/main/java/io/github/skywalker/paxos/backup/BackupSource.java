@@ -59,8 +59,9 @@ public interface BackupSource {
 
   /**
    * Pauses the messages between managed groups; see {@link
-   * io.github.skywalker.api.Catalog#holdMessages}. A backup then takes checkpoints of several
-   * groups before it reads them. Default: does nothing, so a backup fails if messages keep flowing.
+   * io.github.skywalker.api.Catalog#holdMessages}. It is called only if {@link #read} refuses
+   * {@link io.github.skywalker.api.ClusterControl#LOG_FILE}, as nodes do below format 5. Default:
+   * does nothing, so such a backup fails if messages keep flowing.
    */
   default void holdMessages(long holder, Duration time) throws IOException {}
 }

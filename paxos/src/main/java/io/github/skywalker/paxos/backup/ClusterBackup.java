@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The backup of a node of a managed cluster contains the catalog and all its groups. The node
  * reads each group from a node that holds it. If the copies disagree on the messages between their
- * groups, the backup pauses all messages while it takes newer checkpoints.
+ * groups, the backup adds their logs up to instances at which they agree.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least. In a static cluster, it must not be a witness.

@@ -1,11 +1,17 @@
 package io.github.skywalker.paxos.backup;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.paxos.control.LogPieces;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.proto.LogPiece;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.PieceStream;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.SuspensionClocks;
@@ -16,6 +22,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +81,19 @@ final class GroupCopier {
   /** Returns the directory of a group in the backup. */
   GroupCheckpoints placeOf(int group) throws IOException {
     return GroupCheckpoints.open(target.disk(), target.path(), group);
+  }
+
+  Disk disk() {
+    return target.disk();
+  }
+
+  void pause(long millis) throws InterruptedIOException {
+    try {
+      clock.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The backup was interrupted");
+    }
   }
 
   static Instant now() {
@@ -199,6 +219,34 @@ final class GroupCopier {
     if (taken.instance() > 0) {
       var unused = read(taken.group(), taken.instance(), 0, 0, 1);
     }
+  }
+
+  /** Makes the node keep the log after a checkpoint for {@link LogPieces#KEPT_TIME}. */
+  void keepLog(Taken taken) throws IOException {
+    var unused = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, 0, 0);
+  }
+
+  /**
+   * Reads the next values of a group, within the limit of the rate.
+   *
+   * @param taken the last checkpoint of the group at the source
+   */
+  LogPiece readLog(Taken taken, long after) throws IOException {
+    byte[] piece =
+        read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, after, PIECE_BYTES);
+    target.requireSpace(piece.length);
+    progress.accept(new BackupProgress(groups, doneGroups, 0, 0));
+    new Pace(clock, bytesPerSecond).await(piece.length);
+    try {
+      return LogPiece.parseFrom(piece);
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new UnreadableException(malformed);
+    }
+  }
+
+  /** Returns the place of the values of a group, until they become a part of its copy. */
+  Path temporaryLogOf(int group) {
+    return target.path().resolve("log-" + group + DurableFiles.TEMPORARY_SUFFIX);
   }
 
   byte[] readManifest(int group, long instance) throws IOException {

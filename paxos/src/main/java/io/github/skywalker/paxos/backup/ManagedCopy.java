@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
+import io.github.skywalker.paxos.control.LogPieces;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.runtime.CallClock;
@@ -14,12 +15,14 @@ import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The catalog and its groups in a backup that is being written. Not thread-safe. */
 final class ManagedCopy {
@@ -28,6 +31,8 @@ final class ManagedCopy {
 
   /** The pause after the first round. It doubles with each round. */
   private static final long FIRST_PAUSE_MILLIS = 200;
+
+  private static final Logger log = LoggerFactory.getLogger(ManagedCopy.class);
 
   private final GroupCopier copier;
   private final CallClock clock;
@@ -42,6 +47,11 @@ final class ManagedCopy {
 
   private CatalogImage catalog = CatalogImage.getDefaultInstance();
   private int deletions;
+
+  /** The copies after which the nodes keep their logs. */
+  private final Map<Integer, Taken> withMessages = new TreeMap<>();
+
+  private long logsKeptAt;
 
   /**
    * Creates an empty copy.
@@ -58,6 +68,7 @@ final class ManagedCopy {
     this.clock = clock;
     this.copied = copied;
     this.omitted = omitted;
+    this.logsKeptAt = clock.nanos();
   }
 
   /**
@@ -73,7 +84,7 @@ final class ManagedCopy {
       for (int group : missing) {
         try {
           copier.announce(all, copied.size());
-          copy(copier.take(group), () -> {});
+          var unused = copy(copier.take(group), this::keepLogs);
         } catch (UnreadableException failed) {
           omitted.put(group, describe(group) + ": " + failed.getMessage());
         }
@@ -128,18 +139,71 @@ final class ManagedCopy {
    * Adds or replaces the copy of a group. If its checkpoint is unreadable, the group is {@link
    * #missing} afterwards.
    */
-  void copy(Taken taken, GroupCopier.Upkeep afterPiece) throws IOException {
+  BackupManifest.Group copy(Taken taken, GroupCopier.Upkeep afterPiece) throws IOException {
     wanted.add(taken.group());
+    BackupManifest.Group copy;
     try {
-      copied.put(taken.group(), copier.copy(taken, afterPiece));
+      copy = copier.copy(taken, afterPiece);
     } catch (UnreadableException failed) {
       discard(taken.group());
       throw failed;
     }
+    replace(copy);
+    if (!SavedMessages.inBackup(copier, copy).isEmpty()) {
+      withMessages.put(taken.group(), taken);
+      keepLog(taken);
+    }
+    return copy;
+  }
+
+  /** Notes a copy that is in the directory. */
+  void replace(BackupManifest.Group copy) {
+    copied.put(copy.id(), copy);
+  }
+
+  /** Keeps the nodes from deleting the logs after the copies with messages. Call it often. */
+  void keepLogs() throws IOException {
+    if (clock.nanos() - logsKeptAt >= LogPieces.KEPT_TIME.toNanos() / 4) {
+      for (Taken taken : withMessages.values()) {
+        keepLog(taken);
+      }
+      logsKeptAt = clock.nanos();
+    }
+  }
+
+  private void keepLog(Taken taken) throws IOException {
+    try {
+      copier.keepLog(taken);
+    } catch (UnreadableException failed) { // A newer checkpoint replaces a log that is gone.
+      log.debug("The log of group {} is not kept.", taken.group(), failed);
+    }
+  }
+
+  /** Whether the nodes and the source serve logs, as they do from format 5 on. */
+  boolean readsLogs() throws IOException {
+    BackupManifest.Group copy = Objects.requireNonNull(copied.get(Catalog.GROUP));
+    try {
+      copier.keepLog(new Taken(Catalog.GROUP, copy.instance(), copy.taken()));
+      return true;
+    } catch (UnreadableException failed) {
+      log.info("The backup cannot read logs, and may pause the messages: {}", failed.getMessage());
+      return false;
+    }
+  }
+
+  /** Leaves a group out, so that the backup is incomplete. */
+  void omit(int group, String reason) throws IOException {
+    discard(group);
+    omitted.put(group, describe(group) + ": " + reason);
+  }
+
+  boolean has(int group) {
+    return copied.containsKey(group);
   }
 
   private void discard(int group) throws IOException {
     copied.remove(group);
+    withMessages.remove(group);
     copier.placeOf(group).deleteAll();
   }
 
@@ -180,11 +244,6 @@ final class ManagedCopy {
   }
 
   void pauseAfter(int round) throws InterruptedIOException {
-    try {
-      clock.sleep(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MILLIS << (round - 1)));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The backup was interrupted");
-    }
+    copier.pause(FIRST_PAUSE_MILLIS << (round - 1));
   }
 }

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces copies in a backup by newer ones, until all agree on the messages between their groups.
- * While the messages pause, it takes checkpoints and reads only their tables of messages. It copies
- * the checkpoints afterwards. Rule G21. Not thread-safe.
+ * Makes the copies in a backup agree on the messages between their groups, by a {@link
+ * LogAlignment}. A cluster below format 5 serves no logs. Its messages then pause, while this class
+ * takes newer checkpoints and reads only their tables of messages. It copies these checkpoints
+ * afterwards. Rule G21. Not thread-safe.
  */
 final class MessageAlignment {
   /**
@@ -51,9 +52,18 @@ final class MessageAlignment {
   }
 
   void run() throws IOException {
-    if (!new Round().isNeeded()) {
+    Round first = new Round();
+    if (first.agrees()) {
       return;
     }
+    if (backup.readsLogs()) {
+      new LogAlignment(copier, backup).run();
+    } else if (first.isNeeded()) {
+      alignInPause();
+    }
+  }
+
+  private void alignInPause() throws IOException {
     for (int number = 1; ; number++) {
       try {
         Round round = new Round();
@@ -99,16 +109,26 @@ final class MessageAlignment {
       chosen.putAll(copied);
     }
 
-    boolean isNeeded() throws IOException {
-      boolean hasMessages = !copied.values().stream().allMatch(SavedMessages::isEmpty);
+    /** Whether the copies alone show that they agree. */
+    boolean agrees() throws IOException {
       // A sender forgets the row of a deleted target, so only the catalog shows the deletion.
-      if (hasMessages || !logs().isEmpty()) {
+      if (hasMessages() || !logs().isEmpty()) {
         copyCatalog();
       }
-      boolean isInDoubt = backup.deletions() > 0 || !logs().isEmpty();
-      return !backup.missing().isEmpty()
-          || !conflicts().isEmpty()
-          || (isInDoubt && (hasMessages || findsMessages()));
+      return !hasGaps() && backup.deletions() == 0 && logs().isEmpty();
+    }
+
+    /** Whether copies that may disagree need a pause. */
+    boolean isNeeded() throws IOException {
+      return hasGaps() || hasMessages() || findsMessages();
+    }
+
+    private boolean hasGaps() {
+      return !backup.missing().isEmpty() || !conflicts().isEmpty();
+    }
+
+    private boolean hasMessages() {
+      return !copied.values().stream().allMatch(SavedMessages::isEmpty);
     }
 
     /** Whether the first messages of the cluster are newer than the copies. */
@@ -227,7 +247,7 @@ final class MessageAlignment {
         copier.announce(all, all - pending.size());
         pending.remove(taken.group());
         try {
-          backup.copy(taken, this::retain);
+          var unused = backup.copy(taken, this::retain);
         } catch (UnreadableException failed) {
           throw named(taken.group(), failed);
         }

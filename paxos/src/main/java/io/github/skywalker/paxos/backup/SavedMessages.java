@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SavedMessages(long instance, MessageImage image, boolean hasLog) {
 
-  private static final SavedMessages NONE =
-      new SavedMessages(0, MessageImage.getDefaultInstance(), false);
+  static final SavedMessages NONE = new SavedMessages(0, MessageImage.getDefaultInstance(), false);
 
   private interface Content {
     InputStream of(Item file) throws IOException;

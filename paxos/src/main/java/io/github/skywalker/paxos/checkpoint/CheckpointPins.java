@@ -33,8 +33,13 @@ public final class CheckpointPins {
   }
 
   /** Keeps a checkpoint for a limited time, because another node has asked for a piece of it. */
-  synchronized void sending(long instance) {
-    sentUntil.put(instance, clock.nanos() + SENDING_NANOS);
+  void sending(long instance) {
+    keep(instance, SENDING_NANOS);
+  }
+
+  /** Keeps a checkpoint for a time, in place of the time of earlier requests. */
+  synchronized void keep(long instance, long nanos) {
+    sentUntil.put(instance, clock.nanos() + nanos);
   }
 
   /** Returns whether a checkpoint must be kept now. */

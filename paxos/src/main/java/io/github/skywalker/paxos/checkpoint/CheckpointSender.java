@@ -17,6 +17,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +173,11 @@ public final class CheckpointSender {
           "Group " + group() + " has no checkpoint of instance " + instance + " on this node");
     }
     return piece(read(instance), file, offset, length);
+  }
+
+  /** Keeps a checkpoint and the log after it for a time, if they still exist. Thread: any. */
+  public void keepForBackup(long instance, Duration time) {
+    inUse.keep(instance, time.toNanos());
   }
 
   /**

@@ -21,15 +21,16 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The backup of a group whose machines cannot take a checkpoint: the newest checkpoint, and the
- * values after it. It has the form of a checkpoint of the last value, with the further file {@link
- * #FILE}. On a node, that file and the manifest exist only as this object. Rule K6.
+ * The backup of a group whose machines cannot take a checkpoint, or whose messages must agree with
+ * those of other groups: a checkpoint, and values after it. It has the form of a checkpoint of the
+ * last value, with the further file {@link #FILE}. On a node, that file and the manifest exist only
+ * as this object. Rules K6, G22.
  *
  * <p>The file holds the length and the bytes of each value. The state in the manifest is one byte
  * that no {@link GroupImage} begins with, and then the image before the first value.
  */
 public final class CheckpointWithLog {
-  private static final String FILE = "values";
+  public static final String FILE = "values";
 
   private static final byte AFTER_CHECKPOINT = 100;
 
@@ -67,23 +68,44 @@ public final class CheckpointWithLog {
       checksum.update(record);
       positions[i] = positions[i - 1] + record.length;
     }
-    List<Item> files = new ArrayList<>(base == 0 ? List.of() : kept.manifest(base).files());
-    files.add(new Item(FILE, positions[positions.length - 1], (int) checksum.getValue()));
-    files.sort(Comparator.comparing(Item::name));
-    byte[] image =
+    Item values = new Item(FILE, positions[positions.length - 1], (int) checksum.getValue());
+    CheckpointManifest manifest =
         base == 0
-            ? new GroupImage(1, founding, founding, null, Ballot.ZERO, new TreeMap<>()).encode()
-            : kept.manifest(base).state();
-    byte[] state =
-        ByteBuffer.allocate(1 + image.length)
-            .put(base == 0 ? FROM_START : AFTER_CHECKPOINT)
-            .put(image)
-            .array();
-    return new CheckpointWithLog(
-        new CheckpointManifest(kept.group(), upTo, state, files), base + 1, positions, log);
+            ? fromStart(kept.group(), firstImage(founding), upTo, values)
+            : extended(kept.manifest(base), upTo, values);
+    return new CheckpointWithLog(manifest, base + 1, positions, log);
   }
 
-  private static byte[] recordOf(Value value) {
+  /** Returns the image for {@link #fromStart}. */
+  public static byte[] firstImage(Membership founding) {
+    return new GroupImage(1, founding, founding, null, Ballot.ZERO, new TreeMap<>()).encode();
+  }
+
+  /** Returns the manifest for all values of a group up to an instance. */
+  public static CheckpointManifest fromStart(int group, byte[] firstImage, long upTo, Item values) {
+    return new CheckpointManifest(group, upTo, marked(FROM_START, firstImage), List.of(values));
+  }
+
+  /**
+   * Returns the manifest for a checkpoint and the values up to an instance.
+   *
+   * @param base may have this form already; the values then include its own
+   */
+  public static CheckpointManifest extended(CheckpointManifest base, long upTo, Item values) {
+    List<Item> files = new ArrayList<>(base.files());
+    files.removeIf(CheckpointWithLog::isLog);
+    files.add(values);
+    files.sort(Comparator.comparing(Item::name));
+    byte[] state = describes(base) ? base.state() : marked(AFTER_CHECKPOINT, base.state());
+    return new CheckpointManifest(base.group(), upTo, state, files);
+  }
+
+  private static byte[] marked(byte mark, byte[] image) {
+    return ByteBuffer.allocate(1 + image.length).put(mark).put(image).array();
+  }
+
+  /** Returns the bytes of a value in the file. */
+  public static byte[] recordOf(Value value) {
     byte[] bytes = value.bytes();
     return ByteBuffer.allocate(Integer.BYTES + bytes.length)
         .putInt(bytes.length)

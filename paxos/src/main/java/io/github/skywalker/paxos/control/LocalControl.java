@@ -55,6 +55,7 @@ public final class LocalControl implements NodeControl {
   private final NodePeers peers;
   private final BulkMembershipChange bulkChange;
   private final TimeReset timeReset;
+  private final LogPieces logs;
   private final GroupRegistry groups;
   private final @Nullable ManagedNode managed;
 
@@ -69,6 +70,7 @@ public final class LocalControl implements NodeControl {
     this.options = resources.options();
     this.loops = resources.loops();
     this.peers = peers;
+    this.logs = new LogPieces(resources);
     this.bulkChange =
         new BulkMembershipChange(
             resources.nodeId(), loops.slowTasks(), resources.clock(), loops.callbacks());
@@ -209,8 +211,11 @@ public final class LocalControl implements NodeControl {
   CompletableFuture<byte[]> readCheckpoint(
       int group, long instance, int file, long offset, int length) {
     Group found = groups.getUnlessClosed(group);
-    return found == null
-        ? failed(groups.notOpen(group))
+    if (found == null) {
+      return failed(groups.notOpen(group));
+    }
+    return file == ClusterControl.LOG_FILE
+        ? logs.read(found, instance, offset, length)
         : CheckpointPieces.read(found.checkpointing(), loops, instance, file, offset, length);
   }
 

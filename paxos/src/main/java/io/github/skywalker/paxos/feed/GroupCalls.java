@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
@@ -229,9 +230,15 @@ public final class GroupCalls {
 
   /** Proposes steps. The future completes when this replica has executed at least one of them. */
   public static CompletableFuture<Void> propose(Group group, int machine, List<FeedStep> steps) {
+    return propose(group, machine, steps, ProposeOptions.DEFAULT);
+  }
+
+  /** Like the other method, for steps that rely on a mastership. */
+  public static CompletableFuture<Void> propose(
+      Group group, int machine, List<FeedStep> steps, ProposeOptions how) {
     return group
         .proposals()
-        .proposeSteps(machine, steps)
+        .proposeSteps(machine, steps, how)
         .thenAccept(
             result -> {
               if (result.status() != Status.OK) {

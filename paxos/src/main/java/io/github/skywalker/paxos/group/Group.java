@@ -339,6 +339,11 @@ public final class Group {
     return services.peers().shortages().disks().describe(view().membership());
   }
 
+  /** Completes on the group loop, with the last instance for {@link #readChosen}. */
+  public CompletableFuture<Long> lastReadable() {
+    return CompletableFuture.supplyAsync(this::readableUpTo, context.loop());
+  }
+
   /** Reads a chosen value that the log holds on disk. */
   public Value readChosen(long instance) throws IOException {
     return groupLog.read(instance);

@@ -249,7 +249,8 @@ public final class Proposals {
    * @return the result of the last step that was queued, or the refusal of the first. It is
    *     completed like a {@link LibraryCallback}.
    */
-  public CompletableFuture<ProposeResult> proposeSteps(int machine, List<FeedStep> steps) {
+  public CompletableFuture<ProposeResult> proposeSteps(
+      int machine, List<FeedStep> steps, ProposeOptions how) {
     long now = clock.nanos();
     CompletableFuture<ProposeResult> last = null;
     for (FeedStep step : steps) {
@@ -261,7 +262,7 @@ public final class Proposals {
         return last != null ? last : CompletableFuture.completedFuture(refused);
       }
       last = new CompletableFuture<>();
-      enqueue(Entry.FEED, payload, counted, ProposeOptions.DEFAULT, ofLibrary(last::complete), now);
+      enqueue(Entry.FEED, payload, counted, how, ofLibrary(last::complete), now);
     }
     return requireNonNull(last);
   }

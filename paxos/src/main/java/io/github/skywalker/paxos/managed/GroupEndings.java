@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -302,15 +303,15 @@ final class GroupEndings {
       return new EndedGroup(row.getId(), row.getName(), List.copyOf(nodes), majority);
     }
 
-    /** Returns the subject of a survey among all possible members. */
-    CatalogGroup surveyed() {
-      return CatalogGroup.newBuilder().setId(id).addAllMembers(nodes).build();
+    /** Returns the subject of a survey among all possible members, and other nodes. */
+    CatalogGroup surveyed(List<Integer> others) {
+      return CatalogGroup.newBuilder().setId(id).addAllMembers(nodes).addAllMembers(others).build();
     }
   }
 
   /**
-   * Waits until the replicas that may be open are no majority, and up to a lease for those on the
-   * other running nodes.
+   * Waits until the replicas that may be open are no majority, and up to a lease until all running
+   * nodes know the end. These then offer no further messages to the group: Rule O14.
    *
    * @param hasStopped whether a node that no other one hears has stopped
    */
@@ -318,6 +319,10 @@ final class GroupEndings {
     Ending ending = new Ending(group, hasStopped);
     loop.execute(ending::look);
     return ending.done;
+  }
+
+  private List<Integer> running() {
+    return view.runningNodes().map(node -> node.getMember().getNode()).toList();
   }
 
   /** The wait for the end of a group that this node's copy of the catalog has removed. */
@@ -343,7 +348,7 @@ final class GroupEndings {
     void look() {
       var unused =
           surveys
-              .of(List.of(group.surveyed()))
+              .of(List.of(group.surveyed(running())))
               .whenComplete(
                   (seen, failure) -> {
                     String obstacle =
@@ -371,7 +376,11 @@ final class GroupEndings {
               seen.runs(node)
                   ? seen.hasEnded(node, group.id(), catalogInstance)
                   : hasStopped.test(node));
-      boolean isPatient = clock.nanos() - began < leaseNanos && open.stream().anyMatch(seen::runs);
+      boolean isPatient =
+          clock.nanos() - began < leaseNanos
+              && Stream.concat(open.stream(), running().stream())
+                  .anyMatch(
+                      node -> seen.runs(node) && !seen.hasEnded(node, group.id(), catalogInstance));
       return isPatient || open.size() >= group.majority()
           ? "the nodes "
               + open

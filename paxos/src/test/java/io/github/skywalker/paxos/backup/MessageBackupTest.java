@@ -8,9 +8,11 @@ import static io.github.skywalker.paxos.backup.ManagedCalls.assertRefused;
 import static io.github.skywalker.paxos.backup.ManagedCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.LostMessages.Range;
@@ -21,21 +23,28 @@ import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.control.LogPieces;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and recoveries of groups that exchange messages. */
 @Tag("extended")
@@ -46,10 +55,14 @@ final class MessageBackupTest {
   private ManagedCluster cluster;
   private Node node;
 
+  /** Whether the source refuses logs, like a node below format 5. */
+  private boolean isOld;
+
   /** A node that is disturbed before the checkpoints of a backup. */
   private final class Source implements BackupSource, CallClock.Owner {
     final NodeSource real = new NodeSource(node);
     IntConsumer beforeCheckpoint = group -> {};
+    IntConsumer beforeLog = group -> {};
     boolean canHold = true;
     boolean isHeld;
     boolean wasHeld;
@@ -96,6 +109,11 @@ final class MessageBackupTest {
     @Override
     public byte[] read(int group, long instance, int file, long offset, int length)
         throws IOException {
+      if (file == ClusterControl.LOG_FILE && isOld) {
+        throw new IOException("there is no file " + file);
+      } else if (file == ClusterControl.LOG_FILE && length > 0) {
+        beforeLog.accept(group);
+      }
       return real.read(group, instance, file, offset, length);
     }
 
@@ -139,6 +157,12 @@ final class MessageBackupTest {
     Path backup = directory.resolve("backup");
     ClusterBackup.of(source).writeTo(backup);
     assertFalse(source.isHeld);
+    assertTrue(isOld || !source.wasHeld);
+    try (Stream<Path> files = Files.list(backup)) {
+      assertEquals(
+          Set.of(backup.resolve("groups"), backup.resolve(BackupManifest.FILE)),
+          files.collect(Collectors.toSet()));
+    }
     cluster.close();
     cluster = new ManagedCluster(directory.resolve("new"), 1);
     cluster.managedOptions = CorrespondentMachine::addType;
@@ -160,8 +184,10 @@ final class MessageBackupTest {
     assertEquals(texts(node, sender, "sent"), texts(node, sender, "EXECUTED"));
   }
 
-  @Test
-  void steadyMessagesInARingAreExecutedOnceAfterARestore() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void steadyMessagesInARingAreExecutedOnceAfterARestore(boolean old) throws IOException {
+    isOld = old;
     start(3, "a", "b", "c");
     Map<String, String> ring = new TreeMap<>(Map.of("a", "b", "b", "c", "c", "a"));
     ring.forEach((sender, target) -> tell(node, sender, "flow " + target));
@@ -173,8 +199,9 @@ final class MessageBackupTest {
             ring.keySet().forEach(this::awaitMoreReplies);
           }
         };
+    source.beforeLog = source.beforeCheckpoint;
     backUpAndRestore(source);
-    assertTrue(source.wasHeld);
+    assertEquals(old, source.wasHeld);
     ring.forEach(this::assertExactlyOnce);
   }
 
@@ -189,7 +216,8 @@ final class MessageBackupTest {
   }
 
   @Test
-  void aBackupFailsIfTheMessagesDoNotPause() throws IOException {
+  void aBackupWithoutLogsFailsIfTheMessagesDoNotPause() throws IOException {
+    isOld = true;
     start(1, "a", "b");
     tell(node, "a", "flow b");
     Source source = new Source();
@@ -201,8 +229,10 @@ final class MessageBackupTest {
     assertFalse(Files.exists(directory.resolve("backup")));
   }
 
-  @Test
-  void aNewGroupJoinsTheBackupIfACopyDependsOnIt() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewGroupJoinsTheBackupIfACopyDependsOnIt(boolean old) throws IOException {
+    isOld = old;
     start(1, "a");
     backUpAndRestore(
         new Source()
@@ -217,8 +247,10 @@ final class MessageBackupTest {
     assertRefused("no group with the name", () -> catalog().findGroup("unrelated").join());
   }
 
-  @Test
-  void theLastMessageOfAGroupThatIsDeletedMeanwhileIsKept() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastMessageOfAGroupThatIsDeletedMeanwhileIsKept(boolean old) throws IOException {
+    isOld = old;
     start(1, "heir", "closed");
     backUpAndRestore(
         new Source()
@@ -239,8 +271,11 @@ final class MessageBackupTest {
     Wait.seconds(30).until(() -> node.feeds().group(sender).status().join().unanswered().isEmpty());
   }
 
-  @Test
-  void aTargetThatIsDeletedAfterItsCopyIsNotRestoredWithoutItsMessages() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTargetThatIsDeletedAfterItsCopyIsNotRestoredWithoutItsMessages(boolean old)
+      throws IOException {
+    isOld = old;
     start(1, "target", "sender");
     backUpAndRestore(new Source().before("sender", () -> exchangeAndDelete("sender", "target")));
     assertEquals(List.of("late"), texts(node, "sender", "EXECUTED"));
@@ -249,6 +284,7 @@ final class MessageBackupTest {
 
   @Test
   void aTargetThatIsDeletedWhileCopiesAreReplacedIsNotRestoredEither() throws IOException {
+    isOld = true;
     start(1, "target", "sender", "other");
     exchange(node, "sender", "other", "early");
     Source source = new Source();
@@ -264,8 +300,10 @@ final class MessageBackupTest {
     assertRefused("no group with the name", () -> catalog().findGroup("target").join());
   }
 
-  @Test
-  void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept(boolean old) throws IOException {
+    isOld = old;
     start(1, "target");
     int failing = create("failing", 1);
     backUpAndRestore(
@@ -281,6 +319,128 @@ final class MessageBackupTest {
   }
 
   @Test
+  void groupsThatAreCreatedAndDeletedAllTheTimeDoNotFailABackup() throws IOException {
+    start(1, "a", "b", "short-0");
+    tell(node, "a", "flow b");
+    int[] made = {0};
+    Source source = new Source();
+    source.beforeLog =
+        group -> {
+          awaitMoreReplies("a");
+          create("late-" + ++made[0], 1);
+          exchange(node, "late-" + made[0], "b", "from-" + made[0]);
+          create("short-" + made[0], 1);
+          catalog().deleteGroup("short-" + (made[0] - 1)).join();
+        };
+    source.beforeCheckpoint = group -> awaitMoreReplies("a");
+    backUpAndRestore(source);
+
+    tell(node, "a", "stop");
+    exchange(node, "a", "b", "last");
+    List<String> got = new ArrayList<>(texts(node, "b", "got"));
+    List<String> late =
+        catalog().layout().groups().stream()
+            .map(Layout.Group::name)
+            .filter(name -> name.startsWith("late-"))
+            .toList();
+    assertFalse(late.isEmpty());
+    for (String name : late) {
+      exchange(node, name, "b", "again");
+      texts(node, name, "sent").stream()
+          .filter(text -> !text.equals("again"))
+          .forEach(text -> assertTrue(got.remove(text), text));
+    }
+    assertEquals(texts(node, "a", "sent"), got);
+  }
+
+  @Test
+  void aLogThatItsNodeHasDeletedIsReplacedByANewerCheckpoint() throws IOException {
+    cluster = new ManagedCluster(directory.resolve("former"), 1);
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                TYPE,
+                group ->
+                    group.machine(new CorrespondentMachine()).keptInstances(0).keptCheckpoints(1));
+    node = cluster.startFirst(1).node(0);
+    node.ready().join();
+    int id = create("a", 1);
+    create("b", 1);
+    tell(node, "a", "flow b");
+    Source source = new Source();
+    source.beforeCheckpoint = group -> awaitMoreReplies("a");
+    source.beforeLog =
+        group -> {
+          source.beforeLog = later -> {};
+          tell(node, "a", "stop");
+          long expiry = TestBed.current().clock().nanos() + LogPieces.KEPT_TIME.toNanos();
+          Wait.seconds(300).until(() -> TestBed.current().clock().nanos() > expiry);
+          long newer = node.control().local().checkpoint(id).join();
+          Wait.seconds(30)
+              .until(() -> node.report(id).chosenUpTo() - node.report(id).logInstances() >= newer);
+          tell(node, "a", "flow b");
+        };
+    backUpAndRestore(source);
+    assertExactlyOnce("a", "b");
+  }
+
+  @Test
+  void aPartnerThatStaysUnreadableMakesTheBackupIncomplete() throws IOException {
+    start(3, "a");
+    int lone = create("b", 1);
+    catalog().pauseMoves().join();
+    Layout layout = cluster.awaitSettled(0, all -> true);
+    int holder = cluster.placeOf(layout.group("b").orElseThrow().master());
+    node = cluster.node(cluster.placeOf(layout.group("a").orElseThrow().master()));
+    tell(node, "a", "flow b");
+    Source source = new Source();
+    source.beforeCheckpoint = group -> awaitMoreReplies("a");
+    source.beforeLog =
+        group -> {
+          source.beforeLog = later -> {};
+          source.beforeCheckpoint = later -> {};
+          cluster.stop(holder);
+        };
+    IncompleteBackupException incomplete =
+        assertThrows(
+            IncompleteBackupException.class,
+            () -> ClusterBackup.of(source).writeTo(directory.resolve("backup")));
+    assertEquals(Set.of(lone), incomplete.manifest().omittedGroups());
+  }
+
+  @Test
+  void aMessageAfterTheCreationOfAGroupReachesItAlthoughItsNameWasUsedBefore() throws IOException {
+    start(3, "a");
+    create("b", 3);
+    exchange(node, "a", "b", "first");
+    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join(); // The sender keeps its binding.
+    catalog().deleteGroup("b").join();
+    create("b", 3);
+    tell(node, "a", "send b second");
+    catalog().holdMessages(1, Duration.ZERO).join();
+    exchange(node, "a", "b", "third");
+    assertEquals(List.of("second", "third"), texts(node, "b", "got"));
+  }
+
+  @Test
+  void aMessageThatADeletedGroupMayHaveGotDoesNotReachItsSuccessor() throws IOException {
+    start(1, "a");
+    int failing = create("b", 1);
+    exchange(node, "a", "b", "first");
+    var unused = node.propose(failing, bytes("fail"));
+    Wait.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
+    tell(node, "a", "send b offered");
+    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join();
+    catalog().deleteGroup("b").join();
+    create("b", 1);
+    tell(node, "a", "send b second");
+    catalog().holdMessages(1, Duration.ZERO).join();
+    exchange(node, "a", "b", "third");
+    assertEquals(List.of("second", "third"), texts(node, "b", "got"));
+    assertEquals(List.of("first", "second", "third"), texts(node, "a", "EXECUTED"));
+  }
+
+  @Test
   void aHoldThatIsNotEndedExpires() throws IOException {
     start(1, "a", "b");
     assertRefused("0 to 60 minutes", () -> catalog().holdMessages(1, Duration.ofHours(2)).join());
@@ -291,8 +451,10 @@ final class MessageBackupTest {
     assertTrue(TestBed.current().clock().nanos() - began >= time.toNanos());
   }
 
-  @Test
-  void aRecoveryReportsItsLostMessagesAndRepeatsNone() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecoveryReportsItsLostMessagesAndRepeatsNone(boolean old) throws IOException {
+    isOld = old;
     start(5);
     cluster.awaitSettled(0, layout -> layout.groups().get(0).replicas().size() == 5);
     catalog().pauseMoves().join();

@@ -517,6 +517,27 @@ public final class GroupCheckpoints {
   }
 
   /**
+   * Turns a checkpoint into a later one that has the same files, and a further one. A crash can
+   * leave neither of them, so this is only for a backup that is being written.
+   *
+   * @param base the instance of the checkpoint; 0 for one without files
+   * @param file a synced file on the same volume, which is moved
+   */
+  public void extend(long base, Path file, String name, CheckpointManifest manifest)
+      throws IOException {
+    Path taking = directory.resolve(TAKING + manifest.instance());
+    if (base == 0) {
+      DurableFiles.createDirectories(disk, taking);
+    } else {
+      disk.rename(directoryOf(base), taking);
+      instances.remove(base);
+    }
+    disk.rename(file, taking.resolve(name));
+    DurableFiles.write(disk, taking.resolve(MANIFEST), manifest.encode());
+    seal(taking, manifest, 0, each -> false);
+  }
+
+  /**
    * Makes the directory of the group durable before the log relies on a checkpoint in it. A {@link
    * KeptFeed} or a killed process may have created it without a sync.
    */

@@ -1,7 +1,9 @@
 package io.github.skywalker.paxos.managed.messages;
 
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.paxos.feed.GroupCalls;
@@ -11,11 +13,13 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.proto.StepCause;
 import io.github.skywalker.proto.WaitingMessage;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
- * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8.
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8, O14.
  *
  * <p>Thread: the loop of the heartbeats.
  */
@@ -53,11 +57,19 @@ final class Courier {
   private final MessageCalls calls;
   private final Group group;
   private final String target;
+  private final Offers offers;
 
   /** The size of the results that the target keeps. */
   private int keptBytes;
 
-  Courier(ClusterView view, CatalogAccess catalog, MessageCalls calls, Group group, String target) {
+  Courier(
+      ClusterView view,
+      CatalogAccess catalog,
+      MessageCalls calls,
+      Group group,
+      String target,
+      Offers offers) {
+    this.offers = offers;
     this.view = view;
     this.catalog = catalog;
     this.calls = calls;
@@ -79,7 +91,11 @@ final class Courier {
       return new Step(CompletableFuture.failedFuture(unreadable), OVERHEAD_BYTES);
     }
     CatalogGroup own = view.catalog().group(group.id());
-    if (sent == null || own == null || !Lineage.isKnown(own)) {
+    if (sent == null || sent.getWaitingCount() == 0) {
+      offers.forget(target);
+    }
+    // Checked after the messages were read, so that they precede the entry of the next master.
+    if (sent == null || own == null || !Lineage.isKnown(own) || !group.view().leads()) {
       return null;
     }
     CompletableFuture<?> end = begin(own, sent);
@@ -104,7 +120,7 @@ final class Courier {
       return followRecovery(own, sent, present.getId());
     }
     if (isDeleted) {
-      return bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()));
+      return unbind(sent.getBound());
     }
     if (sent.getWaitingCount() > 0) {
       return deliver(own, sent);
@@ -119,7 +135,7 @@ final class Courier {
   private CompletableFuture<?> findTarget(SentMessages sent) {
     long abandoned = Math.min(sent.getAbandoned() - sent.getAnswered(), sent.getWaitingCount());
     if (abandoned > 0) {
-      return answer(sent, 0, Collections.nCopies((int) abandoned, NO_GROUP));
+      return answerWithoutGroup(sent, (int) abandoned);
     }
     CatalogGroup known = view.catalog().group(target);
     if (known != null) {
@@ -131,7 +147,7 @@ final class Courier {
             current ->
                 view.catalog().group(target) != null
                     ? CompletableFuture.completedFuture(null)
-                    : answer(sent, 0, Collections.nCopies(sent.getWaitingCount(), NO_GROUP)));
+                    : answerWithoutGroup(sent, sent.getWaitingCount()));
   }
 
   /**
@@ -147,13 +163,7 @@ final class Courier {
   private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
     return CompletableFuture.allOf(
         sent.getStreamsList().stream()
-            .map(
-                stream ->
-                    calls.deliver(
-                        to,
-                        MessageCall.Delivery.newBuilder()
-                            .setName(own.getName())
-                            .setAnswered(stream)))
+            .map(stream -> calls.deliver(to, delivery(own, stream)))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -177,11 +187,7 @@ final class Courier {
               Status.UNAVAILABLE,
               "a message that requires a version needs format 5. Finalize the upgrade"));
     }
-    MessageCall.Delivery.Builder batch =
-        MessageCall.Delivery.newBuilder()
-            .setName(own.getName())
-            .setAnswered(answered)
-            .setRequiredVersion(version);
+    MessageCall.Delivery.Builder batch = delivery(own, answered).setRequiredVersion(version);
     for (WaitingMessage message : sent.getWaitingList()) {
       if ((sender != own.getId() && senderOf(own, message) != sender)
           || requiredVersion(sent, batch.getCommandsCount()) != version) {
@@ -189,14 +195,23 @@ final class Courier {
       }
       batch.addCommands(message.getCommand());
     }
+    offers.add(target, sent.getWaiting(batch.getCommandsCount() - 1).getInstance());
     return calls
         .deliver(sent.getBound(), batch)
         .thenCompose(
             results -> {
               keptBytes =
                   results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
-              return answer(sent, sender, results.getResultsList());
+              return answer(sent, sender, results);
             });
+  }
+
+  private MessageCall.Delivery.Builder delivery(CatalogGroup own, MessageRange answered) {
+    return MessageCall.Delivery.newBuilder()
+        .setName(own.getName())
+        .setAnswered(answered)
+        .setCause(
+            StepCause.newBuilder().setGroup(group.id()).setInstance(group.applier().reachedUpTo()));
   }
 
   /** Returns the version that the waiting message with an index requires. Rule U5. */
@@ -213,30 +228,60 @@ final class Courier {
     return Lineage.senderAt(own, message.getInstance());
   }
 
+  /**
+   * Ends the binding to a deleted group. The messages that it cannot have got keep waiting. Rule
+   * O14.
+   */
+  private CompletableFuture<Void> unbind(int deleted) {
+    FeedStep.Bind.Builder change = FeedStep.Bind.newBuilder().setFrom(deleted);
+    Master master = group.view().master().orElse(null);
+    if (!view.hasFormat5() || master == null || master.member().nodeId() != view.self()) {
+      return bind(change);
+    }
+    return bind(
+        change.setOfferedUpTo(Math.max(master.version(), offers.upTo(target))),
+        ProposeOptions.DEFAULT.withMasterVersion(master.version()));
+  }
+
   private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {
+    return bind(change, ProposeOptions.DEFAULT);
+  }
+
+  private CompletableFuture<Void> bind(FeedStep.Bind.Builder change, ProposeOptions how) {
     return GroupCalls.propose(
         group,
         Entry.TOMBSTONE,
-        List.of(FeedStep.newBuilder().setBind(change.setTarget(target)).build()));
+        List.of(FeedStep.newBuilder().setBind(change.setTarget(target)).build()),
+        how);
+  }
+
+  private CompletableFuture<Void> answerWithoutGroup(SentMessages sent, int count) {
+    return answer(
+        sent,
+        0,
+        MessageAnswer.newBuilder().addAllResults(Collections.nCopies(count, NO_GROUP)).build());
   }
 
   /** Proposes the results of the first waiting messages. */
-  private CompletableFuture<Void> answer(
-      SentMessages sent, int sender, List<MessageResult> results) {
+  private CompletableFuture<Void> answer(SentMessages sent, int sender, MessageAnswer answer) {
+    List<MessageResult> results = answer.getResultsList();
     if (results.isEmpty()) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CANCELLED, "the target has executed no message"));
     }
     FeedStep.Answer.Builder next = FeedStep.Answer.newBuilder().setTarget(target).setSender(sender);
+    FeedStep.Builder step = FeedStep.newBuilder();
     if (sent.hasBound()) {
       next.setBound(sent.getBound());
+      step.setCause(
+          StepCause.newBuilder().setGroup(sent.getBound()).setInstance(answer.getInstance()));
     }
     List<FeedStep> steps = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       next.setNumber(sent.getAnswered() + i + 1)
           .setInstance(sent.getWaiting(i).getInstance())
           .setResult(results.get(i));
-      steps.add(FeedStep.newBuilder().setAnswer(next).build());
+      steps.add(step.setAnswer(next).build());
     }
     return GroupCalls.propose(group, group.applier().machineFeed().machineId(), steps);
   }

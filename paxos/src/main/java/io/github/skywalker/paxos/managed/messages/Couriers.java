@@ -84,6 +84,7 @@ public final class Couriers {
     private final Group group;
     private final SentTable sent;
     private final Set<String> busy = new HashSet<>();
+    private final Offers offers = new Offers();
 
     /** Takes true to check all targets, and false for those with waiting messages. */
     private final Batcher<Boolean> wakeUps = new Batcher<>(loop, all -> start(all.contains(true)));
@@ -141,7 +142,7 @@ public final class Couriers {
 
       Run(String target) {
         this.target = target;
-        this.courier = new Courier(view, catalog, calls, group, target);
+        this.courier = new Courier(view, catalog, calls, group, target, offers);
       }
 
       void step() {

@@ -64,9 +64,13 @@ public final class MessageCut {
 
   private MessageCut(CatalogImage catalog, Map<Integer, MessageImage> copies) {
     this.copies = new TreeMap<>(copies);
-    this.isNewerThanCatalog =
-        CatalogImages.staticGroups(catalog).or(id -> id >= catalog.getNextGroup());
+    this.isNewerThanCatalog = newerThan(catalog);
     this.present = presentIds(catalog);
+  }
+
+  /** Returns a test for the groups that were created or converted after a copy of the catalog. */
+  static IntPredicate newerThan(CatalogImage catalog) {
+    return CatalogImages.staticGroups(catalog).or(id -> id >= catalog.getNextGroup());
   }
 
   /** Returns the present id for each id that a group of a catalog has had. */

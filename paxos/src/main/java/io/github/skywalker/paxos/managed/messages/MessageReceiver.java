@@ -54,14 +54,15 @@ public record MessageReceiver(Group group) {
         FeedStep.Deliver.newBuilder()
             .setName(delivery.getName())
             .setAnswered(delivery.getAnswered());
+    FeedStep.Builder step = FeedStep.newBuilder().setCause(delivery.getCause());
     List<FeedStep> steps = new ArrayList<>();
     for (ByteString command : delivery.getCommandsList()) {
       next.setNumber(delivery.getAnswered().getUpTo() + steps.size() + 1)
           .setCommand(hasFeed ? command : ByteString.EMPTY);
-      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+      steps.add(step.setDeliver(next).build());
     }
     if (steps.isEmpty()) {
-      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+      steps.add(step.setDeliver(next).build());
     }
     return GroupCalls.propose(group, machine.machineId(), steps)
         .thenApply(executed -> resultsOf(delivery));
@@ -84,6 +85,7 @@ public record MessageReceiver(Group group) {
                   .received()
                   .resultsAfter(
                       delivery.getAnswered(), delivery.getCommandsCount(), MAX_RESULT_BYTES))
+          .setInstance(group.applier().reachedUpTo()) // Read after the results.
           .build();
     } catch (IOException unreadable) {
       throw new NodeException(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.BackupSource;
@@ -27,10 +28,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -68,12 +71,17 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
    * The backup repeats some calls after real times. The repetitions must not reach the simulation.
    */
   private final Map<SavedFile, byte[]> files = new HashMap<>();
+  private final Set<SavedFile> keptLogs = new HashSet<>();
   private boolean isHolding;
+
+  /** If false, the backup must pause the messages. */
+  private final boolean servesLogs;
 
   SimulatedBackup(Script script, Runnable beforeCheckpoint) {
     this.script = script;
     this.node = Script.node(script.hosts.get(0));
     this.beforeCheckpoint = beforeCheckpoint;
+    this.servesLogs = script.random.nextInt(3) > 0;
   }
 
   void write() throws IOException {
@@ -171,20 +179,35 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
   public byte[] read(int group, long instance, int file, long offset, int length)
       throws IOException {
     SavedFile wanted = new SavedFile(group, instance, file);
+    if (file == ClusterControl.LOG_FILE) {
+      return readLog(wanted, offset, length);
+    }
     byte[] content = files.get(wanted);
     if (content == null) {
-      content = fetch(wanted);
+      content = fetch(wanted, 0, MAX_FILE_BYTES);
       files.put(wanted, content);
     }
     return Arrays.copyOfRange(
         content, (int) offset, (int) Math.min(content.length, offset + length));
   }
 
-  private byte[] fetch(SavedFile file) throws IOException {
+  private byte[] readLog(SavedFile log, long after, int length) throws IOException {
+    if (!servesLogs) {
+      throw new IOException("the source is that of an earlier release");
+    }
+    if (length == 0) {
+      return keptLogs.add(log) ? fetch(log, after, 0) : new byte[0];
+    }
+    beforeCheckpoint.run();
+    script.fabric.figures().count("pieces of logs in backups");
+    return fetch(log, after, length);
+  }
+
+  private byte[] fetch(SavedFile file, long offset, int length) throws IOException {
     CompletableFuture<byte[]> piece =
         Objects.requireNonNull(holders.get(file.group))
             .control()
-            .readCheckpoint(file.group, file.instance, file.number, 0, MAX_FILE_BYTES);
+            .readCheckpoint(file.group, file.instance, file.number, offset, length);
     script.pass(4 * script.swarm.hopNanos); // Mostly enough; await takes much longer steps.
     script.await("a piece of a checkpoint", piece::isDone);
     if (script.hasFailed()) {
@@ -199,6 +222,9 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
 
   @Override
   public void holdMessages(long holder, Duration time) {
+    if (servesLogs) {
+      script.fabric.judge().fail("liveness", "a backup pauses the messages");
+    }
     boolean holds = !time.isZero();
     if (holds != isHolding) {
       isHolding = holds;

@@ -1,0 +1,197 @@
+package io.github.skywalker.paxos.backup;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.github.skywalker.paxos.backup.GroupCopier.Taken;
+import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
+import io.github.skywalker.paxos.managed.messages.LogCut;
+import io.github.skywalker.paxos.managed.messages.MessageCut;
+import io.github.skywalker.proto.CatalogGroup;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the copies in a backup agree on their messages while these keep flowing. It copies the
+ * catalog, reads the logs after the copies, and adds them up to a {@link LogCut}. Rule G22. Not
+ * thread-safe.
+ */
+final class LogAlignment {
+  private static final Logger log = LoggerFactory.getLogger(LogAlignment.class);
+
+  private final GroupCopier copier;
+  private final ManagedCopy backup;
+  private final Map<Integer, LogTail> tails = new TreeMap<>();
+
+  /** The last checkpoint of each group at the source, whose node serves the log. */
+  private final Map<Integer, Taken> sources = new HashMap<>();
+
+  /** The reason for each group that could not be read in the last round. */
+  private final Map<Integer, String> failures = new TreeMap<>();
+
+  /** The groups whose copies are newer than that of the catalog. */
+  private final Set<Integer> late = new TreeSet<>();
+
+  LogAlignment(GroupCopier copier, ManagedCopy backup) {
+    this.copier = copier;
+    this.backup = backup;
+  }
+
+  void run() throws IOException {
+    for (BackupManifest.Group copy : backup.groups()) {
+      beginAfter(copy);
+    }
+    // Most values are read before the catalog, so that few groups can end between it and their
+    // logs.
+    readAll(null);
+    if (tails.values().stream().anyMatch(LogTail::hasMessages) || !obstacles().isEmpty()) {
+      align();
+    }
+    for (LogTail tail : tails.values()) {
+      tail.delete();
+    }
+  }
+
+  private void align() throws IOException {
+    for (int round = 1; ; round++) {
+      backup.copyCatalog();
+      LogCut cut = new LogCut(backup.catalog());
+      readAll(cut);
+      Map<Integer, String> obstacles = obstacles();
+      if (obstacles.isEmpty() || round == ManagedCopy.ROUNDS) {
+        for (Map.Entry<Integer, String> each : obstacles.entrySet()) {
+          backup.omit(each.getKey(), each.getValue());
+        }
+        attachAll(cut);
+        return;
+      }
+      log.info("The backup reads the logs again: {}", obstacles);
+      backup.pauseAfter(round);
+    }
+  }
+
+  /** Returns the groups that the backup needs, and that are not known to agree with the others. */
+  private Map<Integer, String> obstacles() {
+    Map<Integer, String> found = new TreeMap<>(failures);
+    found.keySet().retainAll(Sets.union(partners(), backup.missing()));
+    late.forEach(group -> found.put(group, "its node has deleted the log after its checkpoint"));
+    return found;
+  }
+
+  /** Returns the present ids of the groups that another one has named in a step or a table. */
+  private Set<Integer> partners() {
+    Map<Integer, Integer> present = MessageCut.presentIds(backup.catalog());
+    return tails.values().stream()
+        .flatMap(tail -> tail.partners().stream())
+        .map(id -> present.getOrDefault(id, id))
+        .collect(Collectors.toSet());
+  }
+
+  private void readAll(@Nullable LogCut cut) throws IOException {
+    failures.clear();
+    late.clear();
+    Set<Integer> groups = backup.available();
+    for (int ended : List.copyOf(Sets.difference(tails.keySet(), groups))) {
+      Objects.requireNonNull(tails.remove(ended)).delete();
+    }
+    for (int group : groups) {
+      attempt(group, () -> read(group, cut));
+    }
+    for (int group : Sets.intersection(groups, Sets.union(partners(), backup.missing()))) {
+      attempt(group, () -> copyIfWithoutMessages(group));
+    }
+    for (CatalogGroup row : backup.catalog().getGroupsList()) {
+      if (groups.contains(row.getId()) && !Lineage.isKnown(row)) {
+        failures.put(row.getId(), "its recovery has not ended");
+      }
+    }
+  }
+
+  private void attempt(int group, GroupCopier.Upkeep step) throws IOException {
+    try {
+      if (!failures.containsKey(group)) {
+        step.run();
+      }
+    } catch (UnreadableException failed) {
+      failures.put(group, String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private void read(int group, @Nullable LogCut cut) throws IOException {
+    if (!tails.containsKey(group)) {
+      tails.put(group, new LogTail(copier, group, SavedMessages.NONE));
+    }
+    LogTail tail = Objects.requireNonNull(tails.get(group));
+    Taken source = sources.get(group);
+    if (source != null && source.instance() > 0 && reads(tail, source, cut)) {
+      return;
+    }
+    source = copier.take(group); // The group is new, or it may have moved.
+    sources.put(group, source);
+    if (source.instance() > 0 && !reads(tail, source, cut)) {
+      copy(source);
+      late.add(group);
+    }
+  }
+
+  private boolean reads(LogTail tail, Taken source, @Nullable LogCut cut) throws IOException {
+    try {
+      tail.read(source, cut, backup::keepLogs);
+      return true;
+    } catch (UnreadableException failed) {
+      log.debug("The log of group {} cannot be read.", source.group(), failed);
+      return false;
+    }
+  }
+
+  /**
+   * The checkpoint precedes the answer that its group has no messages, so it agrees with all
+   * others.
+   */
+  private void copyIfWithoutMessages(int group) throws IOException {
+    if (!backup.has(group) && !Objects.requireNonNull(tails.get(group)).hasMessages()) {
+      copy(Objects.requireNonNull(sources.get(group)));
+    }
+  }
+
+  private void copy(Taken source) throws IOException {
+    LogTail former = tails.remove(source.group());
+    if (former != null) {
+      former.delete();
+    }
+    beginAfter(backup.copy(source, backup::keepLogs));
+  }
+
+  private void beginAfter(BackupManifest.Group copy) throws IOException {
+    tails.put(copy.id(), new LogTail(copier, copy.id(), SavedMessages.inBackup(copier, copy)));
+    sources.put(copy.id(), new Taken(copy.id(), copy.instance(), copy.taken()));
+  }
+
+  private void attachAll(LogCut cut) throws IOException {
+    Map<Integer, LogTail> included =
+        Maps.filterEntries(
+            tails,
+            each ->
+                !backup.omits(each.getKey())
+                    && (backup.has(each.getKey()) || !failures.containsKey(each.getKey())));
+    Map<Integer, Long> ends = cut.within(Maps.transformValues(included, LogTail::upTo));
+    for (Map.Entry<Integer, Long> end : ends.entrySet()) {
+      LogTail tail = Objects.requireNonNull(tails.get(end.getKey()));
+      if (end.getValue() > tail.base()) {
+        backup.replace(tail.attach(end.getValue()));
+      } else if (tail.hasMessages() && !backup.has(end.getKey())) {
+        var unused = backup.copy(new Taken(end.getKey(), 0, GroupCopier.now()), () -> {});
+      }
+    }
+  }
+}
