@@ -187,9 +187,9 @@ public interface Catalog {
   }
 
   /**
-   * Pauses the delivery of messages and replies between all groups, for a backup. Those on their
-   * way may still arrive. Machines can send until their backlogs are full. The call has no effect
-   * before format 4, which messages need.
+   * Pauses the delivery of messages and replies between all groups, as a backup below format 5
+   * does. Those on their way may still arrive. Machines can send until their backlogs are full. The
+   * call has no effect before format 4, which messages need.
    *
    * @param holder a random number. A later call with the same number replaces this one. At most 16
    *     holds exist at once; the future of a further one fails with {@link Status#UNAVAILABLE}.

@@ -37,7 +37,7 @@ final class ManagedScript {
   /** The time for which a manual move pins its group. */
   static final int PIN_LEASES = 15;
 
-  private static final String TYPE = "counter";
+  static final String TYPE = "counter";
 
   /** The replica of a group on a host. */
   record Place(Host host, int group) {}

@@ -265,6 +265,7 @@ public final class SimulatedRun {
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
       case REBUILDS -> new RebuildsRun(script, scripted).play();
+      case PROMISES -> new PromisesRun(script, scripted).play();
       case VOLUMES -> new VolumesRun(script, scripted).play();
       case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();

@@ -108,6 +108,9 @@ public enum Scenario {
   /** Single replicas have faults, and must repair themselves; see {@code RebuildsRun}. */
   REBUILDS,
 
+  /** Groups with feeds and messages come, go and halt; see {@code PromisesRun}. */
+  PROMISES,
+
   /** States, events and logs fill small volumes; see {@code VolumesRun}. */
   VOLUMES,
 
@@ -169,6 +172,7 @@ public enum Scenario {
         || this == SIZES
         || this == ZONES
         || this == REBUILDS
+        || this == PROMISES
         || this == VOLUMES;
   }
 
@@ -181,7 +185,11 @@ public enum Scenario {
 
   /** Whether the periods and sizes are the defaults of the library, because the run measures. */
   boolean hasDefaults() {
-    return this == LINKS || this == SITES || this == REBUILDS || this == VOLUMES;
+    return this == LINKS
+        || this == SITES
+        || this == REBUILDS
+        || this == PROMISES
+        || this == VOLUMES;
   }
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
@@ -202,6 +210,7 @@ public enum Scenario {
                   .filter(feature -> draws.of("swarm, feature " + feature).nextBoolean())
                   .toList());
       case FEEDS -> Set.of(Feature.FEEDS, Feature.CONSUMERS, Feature.MESSAGES);
+      case PROMISES -> Set.of(Feature.MESSAGES);
       case RELEASES, ROLLOUTS -> Set.of(Feature.VERSIONS, Feature.SKIPS);
       default -> Set.of();
     };
@@ -485,7 +494,7 @@ public enum Scenario {
               .part("window", 0.3, 1)
               .part("load", 0, 0.5)
               .part("reads", 0, 0.3);
-      case LINKS, REBUILDS -> withDefaults();
+      case LINKS, REBUILDS, PROMISES -> withDefaults();
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
       case SITES ->
           withDefaults()
@@ -648,6 +657,7 @@ public enum Scenario {
               "results on the disk",
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
+      case PROMISES -> List.of("steps of managed scripts");
       case REBUILDS -> List.of("steps of managed scripts", "replicas rebuilt");
       case VOLUMES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
