@@ -34,6 +34,17 @@ public interface Node extends AutoCloseable {
   SortedSet<Integer> groups();
 
   /**
+   * Returns the handle of a managed group, which need not exist yet, or have a replica on this
+   * node. A client returns the same kind of handle. The call sends no message.
+   *
+   * @throws IllegalArgumentException if no group can have this name
+   * @throws IllegalStateException if this node has no {@link NodeOptions#managed}
+   */
+  default GroupHandle group(String name) {
+    throw new UnsupportedOperationException("This node has no handles for groups");
+  }
+
+  /**
    * Proposes a value. If it is chosen, the group's state machine executes it exactly once on every
    * node. All nodes execute the values of a group in the same order. Values that were proposed on
    * this node are executed in the order of the calls.

@@ -72,6 +72,7 @@ final class DefaultMethodsTest {
     ClusterControl control = older(ClusterControl.class);
     Stream.<Executable>of(
             node::feeds,
+            () -> node.group("a"),
             node::health,
             node::statistics,
             node::control,

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
@@ -322,6 +323,15 @@ public final class PaxosNode implements Node {
     SortedSet<Integer> ids = new TreeSet<>();
     groups.all().forEach(group -> ids.add(group.id()));
     return ids;
+  }
+
+  @Override
+  public GroupHandle group(String name) {
+    if (managed == null) {
+      throw new IllegalStateException(
+          "Only managed groups have names. Set NodeOptions.managed, or call the group by its id");
+    }
+    return managed.group(name);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.github.skywalker.client;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -9,8 +10,8 @@ import io.github.skywalker.network.VirtualDialer;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -61,7 +62,16 @@ public final class VirtualClient implements AutoCloseable {
   }
 
   public Group group(String name) {
-    return new Group(new RemoteGroup(GroupKey.of(name), destinations.router(), timeout));
+    return new Group(remote(name));
+  }
+
+  /** Returns a handle for whose futures the test can wait. */
+  public GroupHandle handle(String name) {
+    return bed.awaitable(remote(name));
+  }
+
+  private RemoteGroup remote(String name) {
+    return new RemoteGroup(RoutedGroup.ofClient(name, destinations.router(), feeds, timeout));
   }
 
   public void followCluster(String id) {

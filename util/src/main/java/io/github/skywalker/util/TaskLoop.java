@@ -1,12 +1,11 @@
 package io.github.skywalker.util;
 
-import java.util.concurrent.Executor;
 
 /**
  * Runs tasks one after the other, in the order in which they were added. No lock is needed for
  * state that only the tasks of one loop use.
  */
-public interface TaskLoop extends Executor, AutoCloseable {
+public interface TaskLoop extends SerialExecutor, AutoCloseable {
 
   /**
    * Adds a task, which runs after all tasks that were added before. Never blocks. If a task throws,
@@ -51,9 +50,6 @@ public interface TaskLoop extends Executor, AutoCloseable {
 
   /** Makes the loop run the tasks that {@link #gather} has added. */
   default void wake() {}
-
-  /** Whether the calling thread is running a task of this loop. */
-  boolean inLoop();
 
   /**
    * Runs the tasks that were added before, and ends the loop. Waits for the end, unless it is

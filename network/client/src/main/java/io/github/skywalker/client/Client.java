@@ -9,8 +9,8 @@ import io.github.skywalker.network.SocketLoop;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
@@ -105,10 +105,7 @@ public final class Client implements AutoCloseable {
    * @throws IllegalArgumentException if no group can have this name
    */
   public RemoteGroup group(String name) {
-    return new RemoteGroup(
-        GroupKey.of(Catalog.checkName("the name of a group", name)),
-        destinations.router(),
-        timeout);
+    return new RemoteGroup(RoutedGroup.ofClient(name, destinations.router(), feeds, timeout));
   }
 
   /**
@@ -123,16 +120,7 @@ public final class Client implements AutoCloseable {
    * @throws IllegalArgumentException if an argument is invalid
    */
   public CompletableFuture<Integer> createGroup(String name, String type, int replicas) {
-    Builder.check(
-        replicas >= 1 && replicas <= Catalog.MAX_REPLICAS,
-        "createGroup needs 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
-    return destinations
-        .router()
-        .createGroup(
-            Catalog.checkName("the name of a group", name),
-            Catalog.checkName("the type of a group", type),
-            replicas,
-            timeout);
+    return group(name).create(type, replicas);
   }
 
   /**

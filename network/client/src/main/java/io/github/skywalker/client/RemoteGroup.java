@@ -1,53 +1,45 @@
 package io.github.skywalker.client;
 
-import io.github.skywalker.api.Address;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestRouter;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A managed group, as a {@link Client} uses it.
+ * The {@link GroupHandle} of a {@link Client}.
  *
  * <p>Thread: any. No method blocks. One thread of the client runs all callbacks and completes all
  * futures, so these must not wait for other results of the client.
  */
-public final class RemoteGroup {
-  private final GroupKey key;
-  private final RequestRouter<Address> router;
-  private final Duration timeout;
+public final class RemoteGroup implements GroupHandle {
+  private final GroupHandle routed;
 
-  RemoteGroup(GroupKey key, RequestRouter<Address> router, Duration timeout) {
-    this.key = key;
-    this.router = router;
-    this.timeout = timeout;
+  RemoteGroup(GroupHandle routed) {
+    this.routed = routed;
   }
 
-  /** The name of the group. */
+  @Override
   public String name() {
-    return key.name();
+    return routed.name();
   }
 
-  /**
-   * Proposes a value, like {@link io.github.skywalker.api.Node#propose}. The proposals of one
-   * client to one group are executed in the order of the calls, and at most once. {@link
-   * ProposeResult#fate} tells whether the proposal was executed. The result has an output if that
-   * is a {@code byte[]}. If the group does not exist, the status is {@link
-   * io.github.skywalker.api.Status#INVALID_NODE}.
-   *
-   * @param value the array is not copied: do not change it before the callback is called
-   * @param callback called exactly once, in the order of the calls, after twice the timeout at
-   *     most; the longest timeout among the earlier proposals that wait counts, too. A refusal by
-   *     the client itself arrives at once, on the calling thread.
-   */
+  @Override
+  public RemoteGroup withTimeout(Duration timeout) {
+    return new RemoteGroup(routed.withTimeout(timeout));
+  }
+
+  @Override
+  public CompletableFuture<Integer> create(String type, int replicas) {
+    return routed.create(type, replicas);
+  }
+
+  @Override
   public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
-    router.propose(key, value, options, timeout, Objects.requireNonNull(callback, "callback"));
+    routed.propose(value, options, callback);
   }
 
   /** Calls {@link #propose(byte[], ProposeOptions, ProposeCallback)} with the default options. */
@@ -55,41 +47,39 @@ public final class RemoteGroup {
     propose(value, ProposeOptions.DEFAULT, callback);
   }
 
-  /**
-   * Like {@link #propose(byte[], ProposeOptions, ProposeCallback)}, and returns the result as a
-   * future, which never completes exceptionally.
-   */
+  @Override
   public CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options) {
-    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-    propose(value, options, result::complete);
-    return result;
+    return routed.propose(value, options);
   }
 
-  /** Calls {@link #propose(byte[], ProposeOptions)} with the default options. */
+  @Override
   public CompletableFuture<ProposeResult> propose(byte[] value) {
-    return propose(value, ProposeOptions.DEFAULT);
+    return routed.propose(value);
   }
 
-  /**
-   * Asks the group a question, like {@link io.github.skywalker.api.Node#query}.
-   *
-   * @return the answer. The future fails with {@link io.github.skywalker.api.NodeException}.
-   */
+  @Override
+  public CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
+    return routed.proposeUntilKnown(value, options);
+  }
+
+  @Override
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return router.query(key, OptionalInt.empty(), question, consistency, timeout);
+    return routed.query(question, consistency);
   }
 
-  /**
-   * Asks one of several machines of the group, like {@link io.github.skywalker.api.Node#query(int,
-   * int, byte[], ReadConsistency)}.
-   */
+  @Override
   public CompletableFuture<byte[]> query(
       int machineId, byte[] question, ReadConsistency consistency) {
-    return router.query(key, OptionalInt.of(machineId), question, consistency, timeout);
+    return routed.query(machineId, question, consistency);
   }
 
-  /** Calls {@link #query(byte[], ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */
+  @Override
   public CompletableFuture<byte[]> query(byte[] question) {
-    return query(question, ReadConsistency.LINEARIZABLE);
+    return routed.query(question);
+  }
+
+  @Override
+  public GroupFeed feed() {
+    return routed.feed();
   }
 }

@@ -1,10 +1,12 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -44,6 +46,11 @@ final class Callbacks {
               due.addAll(all);
               callDue();
             });
+  }
+
+  /** Returns a future that one of these calls will complete. */
+  <T> CompletableFuture<T> newFuture() {
+    return CallbackFuture.completedBy(executor);
   }
 
   void add(List<Runnable> calls) {

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -58,11 +59,12 @@ public final class RequestRouter<T> {
   private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
-  private final Map<Long, Session<T>> sessionsById = new HashMap<>();
+  private final Map<Long, Session<T>> sessionsById = new ConcurrentHashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
   private final Map<Long, Query<T>> queries = new HashMap<>();
   private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
   private final Map<Long, Queries<T>> queuesById = new HashMap<>();
+  private final Repetitions repetitions;
   private boolean ticks;
   private long sweptAt;
 
@@ -109,6 +111,13 @@ public final class RequestRouter<T> {
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.sweptAt = clock.nanos();
+    this.repetitions =
+        new Repetitions(
+            loop,
+            clock,
+            shared.random,
+            attempt -> begin(List.of(attempt)),
+            (group, task) -> callbacksOf(group).add(List.of(task)));
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get()));
     Arrays.setAll(
         intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
@@ -140,12 +149,37 @@ public final class RequestRouter<T> {
       Duration timeout,
       Limits ofGroup,
       ProposeCallback callback) {
+    submit(
+        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback),
+        ofGroup);
+  }
+
+  /** See {@link io.github.skywalker.api.GroupHandle#proposeUntilKnown}. Thread: any. */
+  CompletableFuture<ProposeResult> proposeUntilKnown(
+      GroupKey group, byte[] value, ProposeOptions how, Duration timeout) {
+    CompletableFuture<ProposeResult> result = newFuture(group);
     Proposal proposal =
-        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
-    ProposeResult refusal = intakeOf(group).propose(proposal, ofGroup);
+        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), result::complete);
+    proposal.repeats = true;
+    submit(proposal, Limits.NONE);
+    return result;
+  }
+
+  private void submit(Proposal proposal, Limits ofGroup) {
+    ProposeResult refusal = intakeOf(proposal.group).propose(proposal, ofGroup);
     if (refusal != null) {
-      Callbacks.call(() -> callback.done(refusal));
+      Callbacks.call(() -> proposal.callback.done(refusal));
     }
+  }
+
+  /** Returns a future that a callback of a group will complete. Thread: any. */
+  public <R> CompletableFuture<R> newFuture(GroupKey group) {
+    return callbacksOf(group).newFuture();
+  }
+
+  /** Whether this router waits for the replies of a session. Thread: any. */
+  public boolean hasSession(long id) {
+    return sessionsById.containsKey(id);
   }
 
   /**
@@ -201,7 +235,7 @@ public final class RequestRouter<T> {
       ReadConsistency consistency,
       Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> answer = newFuture(group);
     long deadline = clock.nanos() + timeout.toNanos();
     ProposeResult refusal =
         intakeOf(group)
@@ -240,7 +274,7 @@ public final class RequestRouter<T> {
                 proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
         changed.add(session);
       }
-      session.add(proposal, now);
+      session.add(proposal.repeats ? repetitions.first(proposal, now) : proposal, now);
     }
     changed.forEach(each -> pump(each, now));
   }
@@ -294,7 +328,11 @@ public final class RequestRouter<T> {
   }
 
   /** Passes on the results of some proposals of one session. */
-  private void report(List<Proposal> proposals) {
+  private void report(List<Proposal> ended) {
+    List<Proposal> proposals = repetitions.withoutRepeated(ended);
+    if (proposals.isEmpty()) {
+      return;
+    }
     for (Proposal proposal : proposals) {
       if (proposal.mayStillBeExecuted()) {
         shared.destinations.detachValues(); // The callback may change the value.
@@ -448,6 +486,7 @@ public final class RequestRouter<T> {
       session.end(ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
       pump(session, clock.nanos());
     }
+    repetitions.endPauses(why).forEach(attempt -> report(List.of(attempt)));
     queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
     shared.preferred.clear();
     shared.nearest.clear();

@@ -7,12 +7,15 @@ import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.Member;
 import io.github.skywalker.proto.NodeCard;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** The nodes of some clusters as a client sees them. Each is named by its port. */
 final class ScriptedNodes implements ClientTransport {
@@ -36,6 +39,9 @@ final class ScriptedNodes implements ClientTransport {
 
     Duration delay = Duration.ZERO;
     int repliesToLose;
+
+    /** The replies to the next proposals, in place of their results. */
+    final Deque<UnaryOperator<GroupReply.Builder>> nextReplies = new ArrayDeque<>();
 
     Node(String cluster) {
       this.cluster = cluster;
@@ -141,7 +147,9 @@ final class ScriptedNodes implements ClientTransport {
     private void finish(GroupRequest request) {
       node.attempts.remove(request.getAttempt());
       if (node.repliesToLose-- <= 0) {
-        reply(Replies.to(request, GroupReply.Kind.DONE).addOutput(request.getValue()));
+        GroupReply.Builder done =
+            Replies.to(request, GroupReply.Kind.DONE).addOutput(request.getValue());
+        reply(node.nextReplies.isEmpty() ? done : node.nextReplies.remove().apply(done));
       }
     }
 

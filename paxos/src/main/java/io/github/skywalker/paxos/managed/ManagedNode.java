@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Layout;
@@ -22,6 +23,7 @@ import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -445,6 +447,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     routers
         .of(group)
         .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#group}. */
+  public GroupHandle group(String name) {
+    return new RoutedGroup(name, routers.ofNames(), feeds, calls::createGroup, DEFAULT_TIMEOUT);
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.virtual;
 
 import com.google.common.reflect.Reflection;
 import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RequestId;
@@ -113,6 +114,11 @@ public final class VirtualBed implements TestBed {
   @Override
   public <T> CompletableFuture<T> awaitable(CompletableFuture<T> future) {
     return AwaitableFuture.of(future, timeline);
+  }
+
+  /** Returns a handle for whose futures the test can wait. */
+  public GroupHandle awaitable(GroupHandle group) {
+    return (GroupHandle) new AwaitableCalls(group, timeline).proxy();
   }
 
   /** Returns feeds for whose futures the test can wait. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The codecs of one {@link TypedMachine}. Callers use them with a node or a client:
  *
  * <pre>{@code
- * R result = codecs.result(node.propose(group, codecs.command(command)).get());
- * R answer = codecs.result(node.query(group, codecs.query(query), consistency).get());
+ * TypedGroup<C, Q, R> group = codecs.on(nodeOrClient.group(name));
+ * R result = group.propose(command).get();
+ * R ofStaticGroup = codecs.result(node.propose(id, codecs.command(command)).get());
  * }</pre>
  *
  * <p>Commands and queries are the bytes of their codecs. An output or an answer is the byte 0 and
@@ -72,6 +74,11 @@ public final class Codecs<C, Q, R> {
           "The prefix of refusals must not be empty, or the start of the prefix of results");
     }
     return new Codecs<>(commands, queries, results, result.clone(), refusal.clone());
+  }
+
+  /** Returns a group of a node or a client, with the types of these codecs. */
+  public TypedGroup<C, Q, R> on(GroupHandle group) {
+    return new TypedGroup<>(group, this);
   }
 
   /** Returns the bytes to propose for a command. */

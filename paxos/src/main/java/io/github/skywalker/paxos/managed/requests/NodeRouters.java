@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 /**
  * The routers of a node, and its exchange of requests and replies with other nodes. Each group loop
  * routes the requests to its own groups. A reply names the group of its request, and so finds that
- * loop. Requests that name no group by its id count as requests to group 0.
+ * loop. Requests that name no group by its id count as requests to group 0. The replies in their
+ * sessions do name the id, so they are recognized by the session.
  *
  * <p>Thread: any.
  */
@@ -118,6 +119,11 @@ public final class NodeRouters {
     return shardOf(group).users;
   }
 
+  /** Returns the router of the application's requests to the names of groups. */
+  public RequestRouter<Integer> ofNames() {
+    return of(0);
+  }
+
   /** Returns the router of the commands to the catalog. */
   public RequestRouter<Integer> ofCatalog() {
     return catalog;
@@ -148,8 +154,10 @@ public final class NodeRouters {
     }
     Map<Integer, List<Reply>> byLoop = new HashMap<>();
     for (GroupReply reply : message.getReplies().getRepliesList()) {
+      int index = loops.indexOfGroup(reply.getGroup());
+      boolean isByName = index != 0 && ofNames().hasSession(reply.getSession());
       byLoop
-          .computeIfAbsent(loops.indexOfGroup(reply.getGroup()), none -> new ArrayList<>())
+          .computeIfAbsent(isByName ? 0 : index, none -> new ArrayList<>())
           .add(Reply.of(reply, resources.storage().results()::hold));
     }
     byLoop.forEach(

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -10,6 +11,7 @@ import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +92,10 @@ public final class ClientProcess implements Sender {
 
   public Feeds feeds() {
     return feeds;
+  }
+
+  public GroupHandle group(String name) {
+    return RoutedGroup.ofClient(name, destinations.router(), feeds, TIMEOUT);
   }
 
   public SimClientTransport transport() {

@@ -1,0 +1,100 @@
+package io.github.skywalker.api;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A managed group, by its name. {@link Node#group} and {@code Client.group} both return a handle,
+ * so code that takes one works in a node and in a client. The group need not exist yet. {@code
+ * Codecs.on} adds types to a handle.
+ *
+ * <p>Thread: any. No method blocks. The futures are completed on the callback thread of the node or
+ * client. A wait for one of them on that thread throws an {@link IllegalStateException}.
+ *
+ * <p>Programs do not implement this interface; later versions add methods.
+ */
+public interface GroupHandle {
+
+  /** The name of the group. */
+  String name();
+
+  /**
+   * Returns a handle with another timeout for queries, and for proposals without a timeout of their
+   * own. Default: that of the client, and 10 seconds on a node.
+   *
+   * @throws IllegalArgumentException if the timeout is not between 1 ms and 1 day
+   */
+  GroupHandle withTimeout(Duration timeout);
+
+  /**
+   * Creates the group: see {@link Catalog#createGroup}. A client needs {@link
+   * ManagedOptions#clientsMayCreate}. The call can be repeated after any failure.
+   *
+   * @return the id of the group, also if it existed with this type before. The future fails with
+   *     {@link NodeException}.
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  CompletableFuture<Integer> create(String type, int replicas);
+
+  /**
+   * Proposes a value, like {@link Node#propose}. The proposals of one node or client to one name
+   * are executed in the order of the calls, and at most once. {@link ProposeResult#fate} tells
+   * whether the proposal was executed. The result has an output if that is a {@code byte[]}. If the
+   * group does not exist, the status is {@link Status#INVALID_NODE}.
+   *
+   * @param value the array is not copied: do not change it before the callback is called
+   * @param callback called exactly once, in the order of the calls, after twice the timeout at
+   *     most; the longest timeout among the earlier proposals that wait counts, too. A refusal by
+   *     the node or client itself arrives at once, on the calling thread.
+   */
+  void propose(byte[] value, ProposeOptions options, ProposeCallback callback);
+
+  /**
+   * Like {@link #propose(byte[], ProposeOptions, ProposeCallback)}, and returns the result as a
+   * future, which never completes exceptionally.
+   */
+  CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options);
+
+  /** Calls {@link #propose(byte[], ProposeOptions)} with the default options. */
+  default CompletableFuture<ProposeResult> propose(byte[] value) {
+    return propose(value, ProposeOptions.DEFAULT);
+  }
+
+  /**
+   * Proposes a value with one {@linkplain ProposeOptions#requestId request id}, and repeats it
+   * while its outcome is unknown or the group is {@link Status#UNAVAILABLE}. The value is executed
+   * at most once. A repetition can be executed after later proposals, so wait for the result if the
+   * order matters.
+   *
+   * <p>{@link Status#HALTED} ends the repetitions, because this value may be the cause. So does
+   * {@link Status#STOPPED}.
+   *
+   * @param value the array is not copied: do not change it any more
+   * @param options the timeout is the deadline for all attempts. Without a request id, a new one is
+   *     used. Pass your own to continue after an unknown outcome.
+   * @return the result, at most 100 ms after the deadline. Its fate is {@code NEVER} only if no
+   *     attempt was executed. The future never completes exceptionally.
+   */
+  CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options);
+
+  /**
+   * Asks the group a question, like {@link Node#query}.
+   *
+   * @return the answer. The future fails with {@link NodeException}.
+   */
+  CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency);
+
+  /**
+   * Asks one of several machines of the group, like {@link Node#query(int, int, byte[],
+   * ReadConsistency)}.
+   */
+  CompletableFuture<byte[]> query(int machineId, byte[] question, ReadConsistency consistency);
+
+  /** Calls {@link #query(byte[], ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */
+  default CompletableFuture<byte[]> query(byte[] question) {
+    return query(question, ReadConsistency.LINEARIZABLE);
+  }
+
+  /** Returns the change feed of the group, like {@link Feeds#group(String)}. */
+  GroupFeed feed();
+}

@@ -1,0 +1,70 @@
+package io.github.skywalker.api.typed;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A {@link GroupHandle} with the types of a {@link TypedMachine}, in a node or in a client. See
+ * {@link Codecs#on}.
+ *
+ * <p>The futures fail with {@link RefusedException} if the machine has refused the request, and
+ * otherwise with {@link NodeException}. The fate of its status tells whether a command was
+ * executed. Thread: any. No method blocks.
+ *
+ * @param <C> the type of the commands
+ * @param <Q> the type of the queries
+ * @param <R> the type of the results of both
+ */
+public final class TypedGroup<C, Q, R> {
+  private final GroupHandle handle;
+  private final Codecs<C, Q, R> codecs;
+
+  TypedGroup(GroupHandle handle, Codecs<C, Q, R> codecs) {
+    this.handle = requireNonNull(handle, "handle");
+    this.codecs = codecs;
+  }
+
+  /** Returns the handle without types, which also creates the group and has its feed. */
+  public GroupHandle handle() {
+    return handle;
+  }
+
+  /** See {@link GroupHandle#withTimeout}. */
+  public TypedGroup<C, Q, R> withTimeout(Duration timeout) {
+    return new TypedGroup<>(handle.withTimeout(timeout), codecs);
+  }
+
+  /** Calls {@link #propose(Object, ProposeOptions)} with the default options. */
+  public CompletableFuture<R> propose(C command) {
+    return propose(command, ProposeOptions.DEFAULT);
+  }
+
+  /**
+   * Executes a command at most once. It is repeated with one request id until its outcome is known
+   * or its timeout has passed: see {@link GroupHandle#proposeUntilKnown}.
+   */
+  public CompletableFuture<R> propose(C command, ProposeOptions options) {
+    return handle.proposeUntilKnown(codecs.command(command), options).thenApply(codecs::result);
+  }
+
+  /** Calls {@link #query(Object, ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */
+  public CompletableFuture<R> query(Q query) {
+    return query(query, ReadConsistency.LINEARIZABLE);
+  }
+
+  /** Asks the first machine of the group that answers queries. */
+  public CompletableFuture<R> query(Q query, ReadConsistency consistency) {
+    return handle.query(codecs.query(query), consistency).thenApply(codecs::result);
+  }
+
+  /** Asks one of several machines of the group. */
+  public CompletableFuture<R> query(int machineId, Q query, ReadConsistency consistency) {
+    return handle.query(machineId, codecs.query(query), consistency).thenApply(codecs::result);
+  }
+}
