@@ -130,6 +130,21 @@ public interface Catalog {
             getClass().getName() + " does not implement moveReplica"));
   }
 
+  /**
+   * Founds the cluster with the empty nodes at the {@link ManagedOptions#join} addresses, although
+   * their {@link ManagedOptions#mayFound} is false. Call it once, on any node, and never as a part
+   * of each start. It changes nothing if the node finds an existing cluster.
+   *
+   * @return the id of the cluster, when this node has joined it. The future fails with {@link
+   *     Status#UNAVAILABLE} if a join address does not answer or agree within the {@link
+   *     ManagedOptions#foundingDelay} and ten seconds.
+   */
+  default CompletableFuture<String> foundCluster() {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(
+            getClass().getName() + " does not implement foundCluster"));
+  }
+
   /** Cancels the moves in progress, and starts no others until {@link #resumeMoves}. */
   CompletableFuture<Void> pauseMoves();
 

@@ -13,7 +13,10 @@ public enum Status {
   OK(Fate.APPLIED, Retry.NEVER),
   /** This node is not the master, and {@link GroupOptions#forwardToMaster} is false. */
   NOT_MASTER(Fate.NEVER, Retry.ELSEWHERE),
-  /** This node does not host the group, or is not a member of it. */
+  /**
+   * The group does not exist, or this node does not host it or is no member of it. The detail tells
+   * which.
+   */
   INVALID_NODE(Fate.NEVER, Retry.ELSEWHERE),
   /**
    * The group had halted or was closed on this node before it accepted the proposal, or pauses

@@ -5,11 +5,8 @@ import io.github.skywalker.network.Network.Lane;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +15,7 @@ final class Connector {
 
   /** The part of an error message that names the system call and the number of the error. */
   private static final Pattern SYSTEM_CALL =
-      Pattern.compile("^\\S+ failed with error\\(-?(\\d+)\\): ");
-
-  /** The number of the error ECONNREFUSED on Linux, the only system with the native transport. */
-  private static final String REFUSED_ERROR = "111";
+      Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
 
   private final EventLoop loop;
   private final ConnectionLoops loops;
@@ -70,7 +64,7 @@ final class Connector {
       return;
     }
     if (address.isUnresolved()) {
-      connection.unreachable("the host name cannot be resolved", false);
+      connection.unreachable("the host name cannot be resolved");
       return;
     }
     client
@@ -89,21 +83,9 @@ final class Connector {
         .addListener(
             connected -> {
               if (connected.cause() != null) {
-                connection.unreachable(reason(connected.cause()), isRefusal(connected.cause()));
+                connection.unreachable(reason(connected.cause()));
               }
             });
-  }
-
-  /**
-   * Whether the host has refused a connection. The text of the error depends on the language of the
-   * system. The native transport uses one class for several errors, and gives their number. The JDK
-   * also uses that class when the system gives up, but the network's own time limit ends earlier.
-   */
-  static boolean isRefusal(Throwable failure) {
-    Matcher call = SYSTEM_CALL.matcher(String.valueOf(failure.getMessage()));
-    return failure instanceof ConnectException
-        && !(failure instanceof ConnectTimeoutException)
-        && (!call.find() || call.group(1).equals(REFUSED_ERROR));
   }
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */

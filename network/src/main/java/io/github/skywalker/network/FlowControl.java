@@ -146,11 +146,6 @@ public final class FlowControl implements Network, Flow {
   }
 
   @Override
-  public boolean isPortClosed(int node) {
-    return network.isPortClosed(node);
-  }
-
-  @Override
   public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
     return network.visit(address, own);
   }

@@ -152,12 +152,6 @@ public final class NettyNetwork implements Network {
   }
 
   @Override
-  public boolean isPortClosed(int node) {
-    Peer peer = peers.find(node);
-    return peer != null && peer.isPortClosed();
-  }
-
-  @Override
   public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
     CompletableFuture<NodeCard> answer = new CompletableFuture<>();
     execute(() -> dialer.visit(address, own, answer));

@@ -110,14 +110,6 @@ public interface Network extends AutoCloseable {
   }
 
   /**
-   * Whether the last attempt to connect was refused by the host at each address of a peer, as it is
-   * when no process listens there. A firewall that rejects connections can give the same answer.
-   */
-  default boolean isPortClosed(int node) {
-    return false;
-  }
-
-  /**
    * Exchanges cards with the node at an address, whose id need not be known. Rule J1.
    *
    * @return its card. The future fails after a few seconds at most, with the reason in its message.

@@ -25,8 +25,6 @@ final class OutgoingConnection extends Connection {
   /** The reason why the connection has failed; null if none is known. */
   private volatile @Nullable String failure;
 
-  private boolean isPortClosed;
-
   /**
    * Creates a connection that is not established yet.
    *
@@ -51,11 +49,6 @@ final class OutgoingConnection extends Connection {
   /** Whether no node was behind the address. A proxy accepts the connection then, and closes it. */
   boolean foundNobody() {
     return !established || failure == null;
-  }
-
-  /** Whether the host has refused the TCP connection. */
-  boolean isPortClosed() {
-    return isPortClosed;
   }
 
   /** The id of the expected node, and the address that this connection leads to. */
@@ -153,8 +146,7 @@ final class OutgoingConnection extends Connection {
   }
 
   /** Called when no connection could be established. */
-  void unreachable(String reason, boolean isPortClosed) {
-    this.isPortClosed = isPortClosed;
+  void unreachable(String reason) {
     failing(reason);
     close();
     ended();

@@ -29,9 +29,6 @@ final class Peer {
   private int boot;
   private volatile boolean connected;
 
-  /** Whether the last attempts of the present outage were refused at all addresses. */
-  private volatile boolean areAllPortsClosed;
-
   /** The address of the open connection on the prompt lane; null if there is none. */
   private @Nullable Member connectedAt;
 
@@ -154,13 +151,12 @@ final class Peer {
   /** Called when an attempt to connect to an address of the node has failed. */
   void attemptFailed(Link link, OutgoingConnection attempt, String reason) {
     Member address = attempt.address();
-    addresses.failed(address, reason, attempt.isPortClosed());
+    addresses.failed(address, reason);
     Member at = connectedAt;
     if (link != prompt || !addresses.isNeeded()) {
       return;
     }
     if (at == null) {
-      areAllPortsClosed = addresses.areAllPortsClosed();
       outage.failed(addresses.first(), addresses.failures(), System.nanoTime());
     } else if (addresses.isLogged(address) && !address.equals(at)) {
       log.warn(
@@ -177,11 +173,6 @@ final class Peer {
   /** Returns the reason why the node cannot be reached; null if it can. Thread: any. */
   @Nullable String failure() {
     return outage.reason();
-  }
-
-  /** See {@link Network#isPortClosed}. Thread: any. */
-  boolean isPortClosed() {
-    return failure() != null && areAllPortsClosed;
   }
 
   /** Called when a link to the node is open. */

@@ -25,10 +25,8 @@ final class PeerAddresses {
   /** The number of the last attempt at each address. */
   private final Map<Member, Long> attempts = new HashMap<>();
 
-  private record Failure(String reason, boolean isPortClosed) {}
-
   /** The addresses at which the last attempt has failed. */
-  private final Map<Member, Failure> failures = new LinkedHashMap<>();
+  private final Map<Member, String> failures = new LinkedHashMap<>();
 
   /** The addresses at which the last attempt has succeeded. */
   private final Set<Member> working = new HashSet<>();
@@ -165,27 +163,22 @@ final class PeerAddresses {
   }
 
   /** Called when an attempt has failed. */
-  void failed(Member address, String reason, boolean isPortClosed) {
+  void failed(Member address, String reason) {
     working.remove(address);
-    failures.put(address, new Failure(reason, isPortClosed));
+    failures.put(address, reason);
   }
 
   boolean hasFailed(Member address) {
     return failures.containsKey(address);
   }
 
-  /** Whether the host has refused the last attempt at each address. */
-  boolean areAllPortsClosed() {
-    return all().stream().map(failures::get).allMatch(last -> last != null && last.isPortClosed());
-  }
-
   /** Returns why the peer cannot be reached: the reason of the last failure at each address. */
   String failures() {
     if (failures.size() == 1) {
-      return failures.values().iterator().next().reason();
+      return failures.values().iterator().next();
     }
     List<String> all = new ArrayList<>();
-    failures.forEach((address, last) -> all.add("at " + show(address) + ": " + last.reason()));
+    failures.forEach((address, last) -> all.add("at " + show(address) + ": " + last));
     return String.join("; ", all);
   }
 

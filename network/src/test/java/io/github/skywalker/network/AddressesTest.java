@@ -1,19 +1,15 @@
 package io.github.skywalker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
-import io.netty.channel.ConnectTimeoutException;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -151,28 +147,15 @@ final class AddressesTest {
               a.network
                   .failure(2)
                   .equals(Optional.of("it refuses this node: its cluster has another name")));
-      assertFalse(a.network.isPortClosed(2));
       try (TestNode right = TestNode.start(3)) {
         right.network.know(nobody(2));
         Await.until("nobody answers", () -> right.network.failure(2).isPresent());
         assertTrue(right.network.failure(2).orElseThrow().contains("Connection refused"));
-        assertTrue(right.network.isPortClosed(2));
         right.network.know(b.self, AddressSource.SEEDS);
         right.awaitConnected(2);
         assertEquals(Optional.empty(), right.network.failure(2));
-        assertFalse(right.network.isPortClosed(2));
       }
     }
-  }
-
-  @Test
-  void aClosedPortIsRecognizedInEveryLanguage() {
-    String call = "finishConnect(..) failed with ";
-    assertTrue(Connector.isRefusal(new ConnectException("Verbindungsaufbau abgelehnt")));
-    assertTrue(Connector.isRefusal(new ConnectException(call + "error(-111): Connexion refusée")));
-    assertFalse(Connector.isRefusal(new ConnectException(call + "error(-13): Permission denied")));
-    assertFalse(Connector.isRefusal(new ConnectTimeoutException("connection timed out")));
-    assertFalse(Connector.isRefusal(new NoRouteToHostException("No route to host")));
   }
 
   /** Counts the connections that it accepts, and closes them. */

@@ -147,11 +147,6 @@ final class VirtualNetwork implements Network {
   }
 
   @Override
-  public boolean isPortClosed(int node) {
-    return failure(node).isPresent() && peers.get(node).areAllPortsClosed();
-  }
-
-  @Override
   public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
     CompletableFuture<NodeCard> answer = new CompletableFuture<>();
     Runnable fail = () -> answer.completeExceptionally(new IOException(VirtualPorts.REFUSED));

@@ -105,7 +105,7 @@ final class VirtualPeer {
 
   /** Called when a connection of this node has not opened. */
   void failed(VirtualConnection connection, String reason) {
-    addresses.failed(connection.address, reason, reason.equals(VirtualPorts.REFUSED));
+    addresses.failed(connection.address, reason);
     if (connection.lane == Lane.PROMPT && addresses.isNeeded()) {
       failure = addresses.failures();
     }
@@ -147,10 +147,6 @@ final class VirtualPeer {
 
   Optional<String> failure() {
     return Optional.ofNullable(failure);
-  }
-
-  boolean areAllPortsClosed() {
-    return addresses.areAllPortsClosed();
   }
 
   boolean isConnected() {

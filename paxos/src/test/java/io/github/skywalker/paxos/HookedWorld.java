@@ -335,11 +335,6 @@ public final class HookedWorld implements World {
     }
 
     @Override
-    public boolean isPortClosed(int node) {
-      return network.isPortClosed(node);
-    }
-
-    @Override
     public void close() {
       network.close();
     }

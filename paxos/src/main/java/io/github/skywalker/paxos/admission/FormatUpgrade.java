@@ -198,9 +198,12 @@ public final class FormatUpgrade {
 
   private void finish(int format, Map<Integer, Long> all) throws IOException {
     boolean isNews = directory.finalizedFormat() < format;
+    boolean isNewCluster = directory.awaitsFormat();
     directory.finalizeFormat(format);
     peerAdmission.noteStarts(all);
-    if (isNews) {
+    if (isNewCluster) {
+      log.info("This new node uses format {}, as its cluster does.", format);
+    } else if (isNews) {
       log.info("The upgrade to format {} is finalized.", format);
     }
   }

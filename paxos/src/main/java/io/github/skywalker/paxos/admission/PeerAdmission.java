@@ -331,10 +331,13 @@ public final class PeerAdmission implements Admission {
     int peersFormat = PeerFormats.finalized(start);
     // A peer with a format that this version cannot read refuses this node.
     if (peersFormat > finalized && peersFormat <= NodeDirectory.NEWEST_FORMAT) {
+      boolean isNew = directory.awaitsFormat();
       directory.finalizeFormat(peersFormat); // Switches before messages of that format arrive.
       log.info(
-          "Node {} reports that the upgrade to format {} is finalized. This node now uses this"
-              + " format, too.",
+          isNew
+              ? "Node {} reports that the cluster uses format {}. This new node uses it, too."
+              : "Node {} reports that the upgrade to format {} is finalized. This node now uses"
+                  + " this format, too.",
           hello.getNodeId(),
           peersFormat);
     }

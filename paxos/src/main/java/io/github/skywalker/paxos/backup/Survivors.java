@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.copy.SurvivingNode;
 import io.github.skywalker.paxos.copy.ValueConverter;
+import io.github.skywalker.paxos.copy.Vote;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.Closeable;
 import java.io.IOException;

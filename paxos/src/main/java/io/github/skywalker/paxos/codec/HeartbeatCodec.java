@@ -126,6 +126,13 @@ public final class HeartbeatCodec {
         .build();
   }
 
+  /** Adds the groups whose mastership the receiver must give up to an encoded heartbeat. */
+  public static Envelope withWithdrawals(Envelope encoded, List<Integer> groups) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().addAllWithdrawFrom(groups))
+        .build();
+  }
+
   /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
   public static Envelope withFetched(Envelope encoded, Map<Integer, Long> mebibytes) {
     return encoded.toBuilder()

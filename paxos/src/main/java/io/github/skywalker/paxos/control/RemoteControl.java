@@ -73,6 +73,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final Supplier<SortedSet<Member>> known;
   private final Grants grants;
   private final Clock nodeClock;
+  private final Duration lease;
   private final MasterBalancer balancer;
   private final ControlChannel channel;
   private final CallClock clock;
@@ -102,6 +103,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.known = known;
     this.grants = peers.grants;
     this.nodeClock = resources.clock();
+    this.lease = resources.options().lease();
     this.balancer = balancer;
     this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
     this.loop = clock.loop();
@@ -244,7 +246,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<StopCheck> checkStop(int nodeId) {
     if (nodeId == self) {
-      return replicas.checkStop(loop);
+      return replicas.checkStop(loop, lease);
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
@@ -385,7 +387,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
       }
       case CHECK_STOP ->
           replicas
-              .checkStop(loop)
+              .checkStop(loop, lease)
               .thenApply(
                   check ->
                       done.addAllObstacles(

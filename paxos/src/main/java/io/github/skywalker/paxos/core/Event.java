@@ -119,9 +119,11 @@ public sealed interface Event {
   /**
    * A user asks this node to hand its mastership over.
    *
-   * @param successor the node that becomes master; 0 for any suitable one
+   * @param successor the node that becomes master; 0 for any suitable one, or {@link #UNREACHABLE}
    */
   record Retire(ProposeCallback caller, int successor, long deadlineNanos) implements Event {
+    /** Stands for a successor behind a cut link, which contends by itself. Rule W10. */
+    public static final int UNREACHABLE = -1;
 
     @Override
     public void to(Handler handler) {

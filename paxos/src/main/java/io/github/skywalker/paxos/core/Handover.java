@@ -58,7 +58,7 @@ final class Handover {
       int successor = request.successor() == 0 ? successor(voters, now) : request.successor();
       if (successor == 0) {
         answer(caller, Status.INVALID_NODE, "no other member is connected and votes");
-      } else if (request.successor() == 0 || isSuitable(caller, successor, voters, now)) {
+      } else if (request.successor() <= 0 || isSuitable(caller, successor, voters, now)) {
         asked = new Asked(caller, request.deadlineNanos(), successor);
         released = false;
         return true;
@@ -132,12 +132,20 @@ final class Handover {
       return;
     }
     acknowledged |= voters.bit(from);
-    boolean successorKnows = (acknowledged & voters.bit(pending.successor)) != 0;
-    if (successorKnows && voters.isMajority(acknowledged)) {
-      asked = null;
-      out.send(pending.successor, new Message.Succeed(ballot));
-      answer(pending.caller, Status.OK, "");
+    if (!voters.isMajority(acknowledged)) {
+      return;
     }
+    if (isWithdrawal()) {
+      end(Status.OK, "");
+    } else if ((acknowledged & voters.bit(pending.successor)) != 0) {
+      out.send(pending.successor, new Message.Succeed(ballot));
+      end(Status.OK, "");
+    }
+  }
+
+  /** Whether the successor of the present hand-over cannot be told. */
+  boolean isWithdrawal() {
+    return asked != null && asked.successor == Event.Retire.UNREACHABLE;
   }
 
   /** The ballot has ended before it was released for the hand-over. */

@@ -493,6 +493,9 @@ final class Proposer {
     release(voters, now);
     close();
     long others = 2 * options.retryNanos() + options.maxElectionDelayNanos();
+    if (handover.isWithdrawal()) { // The successor has been refused, and tries again after a lease.
+      others += 2 * options.leaseNanos();
+    }
     electionTimer.set(others + successorNanos() + electionTimer.delay(), now);
   }
 

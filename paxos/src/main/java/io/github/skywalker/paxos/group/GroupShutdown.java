@@ -120,14 +120,16 @@ public final class GroupShutdown {
   /**
    * Returns whether the next start must know all values that are known to be chosen now. Without
    * the hint, it would delete the log below a checkpoint of the last instances (Rule C4), and ask
-   * for these instances although the other members may have deleted them. Rule C13.
+   * for these instances although the other members may have deleted them, as a witness does. Rules
+   * C13, W3.
    *
    * <p>A group that was not started writes nothing: its promise may be unreadable.
    */
   private boolean needsHint() {
     return group.life().view().hasStarted()
         && checkpointing != null
-        && checkpointing.checkpoints().space().linksMuch();
+        && (checkpointing.checkpoints().space().linksMuch()
+            || (group.storedUpTo() < group.view().chosenUpTo() && group.roles().hasWitness()));
   }
 
   /**

@@ -81,7 +81,13 @@ final class CommandWait {
         now.nanos() - since < PATIENCE_NANOS
             && !survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).isEmpty();
     isConfirmed = executor == 0 && !mayStillExecute;
-    failsOnMajority = isConfirmed && survey.hasMajorityFailed(instance, self, now.fullMembers());
+    boolean isMajorityWithWitnesses =
+        now.neededFullMembers() > 0
+            && survey.failures(instance, self, now.fullMembers()) >= now.neededFullMembers();
+    failsOnMajority =
+        isConfirmed
+            && (isMajorityWithWitnesses
+                || survey.hasMajorityFailed(instance, self, now.fullMembers()));
   }
 
   /**

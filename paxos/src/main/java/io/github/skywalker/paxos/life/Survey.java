@@ -60,9 +60,13 @@ public record Survey(SortedMap<Integer, Answer> answers) {
    * Returns whether a majority of the full members has failed at the instance, as this node has.
    */
   public boolean hasMajorityFailed(long instance, int self, Collection<Integer> fullMembers) {
+    return 2 * failures(instance, self, fullMembers) > fullMembers.size();
+  }
+
+  /** Returns the number of full members that have failed at the instance, as this node has. */
+  long failures(long instance, int self, Collection<Integer> fullMembers) {
     List<Integer> failed = nodes(answer -> answer.failedAt == instance);
-    return 2 * fullMembers.stream().filter(node -> node == self || failed.contains(node)).count()
-        > fullMembers.size();
+    return fullMembers.stream().filter(node -> node == self || failed.contains(node)).count();
   }
 
   /** Returns whether each of some nodes holds the state of an instance, and will keep it. */

@@ -41,6 +41,7 @@ final class CatalogCalls implements Catalog {
   private final GroupEndings endings;
   private final Sources sources;
   private final LossSurvey losses;
+  private final Joining joining;
   private final Supplier<Layout> layout;
 
   CatalogCalls(
@@ -50,7 +51,9 @@ final class CatalogCalls implements Catalog {
       GroupEndings endings,
       Sources sources,
       LossSurvey losses,
+      Joining joining,
       Supplier<Layout> layout) {
+    this.joining = joining;
     this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
     this.callbacks = resources.loops().callbacks();
     this.view = view;
@@ -68,6 +71,11 @@ final class CatalogCalls implements Catalog {
 
   private CompletableFuture<Void> run(CatalogCommand.Builder command) {
     return toUser(access.run(command));
+  }
+
+  @Override
+  public CompletableFuture<String> foundCluster() {
+    return toUser(joining.order());
   }
 
   @Override

@@ -6,7 +6,6 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -44,7 +43,6 @@ final class GroupEndings {
   private final RunLoop loop;
   private final Clock clock;
   private final long leaseNanos;
-  private final Network network;
   private final ClusterView view;
   private final CatalogAccess access;
   private final Surveys surveys;
@@ -56,16 +54,10 @@ final class GroupEndings {
   private final Map<String, EndedGroup> unconfirmed =
       CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, EndedGroup>build().asMap();
 
-  GroupEndings(
-      NodeResources resources,
-      Network network,
-      ClusterView view,
-      CatalogAccess access,
-      Surveys surveys) {
+  GroupEndings(NodeResources resources, ClusterView view, CatalogAccess access, Surveys surveys) {
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
     this.leaseNanos = resources.options().lease().toNanos();
-    this.network = network;
     this.view = view;
     this.access = access;
     this.surveys = surveys;
@@ -224,7 +216,7 @@ final class GroupEndings {
 
   /** A repetition of the call waits again, although the catalog no longer has the name. */
   private CompletableFuture<Void> awaitDeletion(EndedGroup group) {
-    return awaitEnd(group, this::hasStopped)
+    return awaitEnd(group, this::isGivenUp)
         .whenComplete(
             (ended, failure) -> {
               var unused =
@@ -265,21 +257,16 @@ final class GroupEndings {
   }
 
   private List<Integer> cutOff(EndedGroup group, IntPredicate runs) {
-    return group.nodes().stream()
-        .filter(node -> !runs.test(node) && !isGivenUp(node) && !hasStopped(node))
-        .toList();
+    return group.nodes().stream().filter(node -> !runs.test(node) && !isGivenUp(node)).toList();
   }
 
-  /** Whether a silent node lets a deletion begin. It may still run, so the call may not succeed. */
+  /**
+   * Whether an operator has drained a silent node, or another node has its address. A refused
+   * connection proves nothing: a firewall may refuse it.
+   */
   private boolean isGivenUp(int node) {
     CatalogNode row = view.catalog().node(node);
     return row == null || row.getState() != CatalogNode.State.ACTIVE;
-  }
-
-  /** Whether another node has the address of a silent one, or no process listens there. */
-  private boolean hasStopped(int node) {
-    CatalogNode row = view.catalog().node(node);
-    return (row != null && row.getState() == CatalogNode.State.LOST) || network.isPortClosed(node);
   }
 
   /* The end of the former group. */

@@ -9,6 +9,8 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
  * join addresses at which no node of the cluster is connected, so that an empty node there joins
- * instead of founding another cluster. Rules J1 to J3, J7.
+ * instead of founding another cluster. Rules J1 to J3, J7, J8.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -70,6 +72,10 @@ final class Joining {
   /** A second call may reach a new process while the first one waits for a host that was down. */
   private static final int MAX_CALLS_TO_ONE_ADDRESS = 2;
 
+  private static final String AWAITS_ORDER =
+      "it may only join an existing cluster (ManagedOptions.mayFound). If the cluster is new, run"
+          + " \"skywalker init\" once";
+
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
 
   private final NodeResources resources;
@@ -84,6 +90,7 @@ final class Joining {
   private final long delayNanos;
   private final boolean mayFound;
   private final long startedAt;
+  private final FoundingOrder order;
 
   /** The node that has last answered at each address. */
   private final Map<Address, Integer> nodeAt = new HashMap<>();
@@ -92,7 +99,7 @@ final class Joining {
   private final Multiset<Address> openCalls = HashMultiset.create();
   private boolean isAsking;
   private boolean isStoring;
-  private boolean isStopped;
+  private volatile boolean isStopped;
   private long reportedAt;
 
   /**
@@ -137,6 +144,7 @@ final class Joining {
     this.delayNanos = options.foundingDelay().toNanos();
     this.mayFound = options.mayFound();
     this.startedAt = clock.nanos();
+    this.order = new FoundingOrder(clock, delayNanos);
     this.reportedAt =
         startedAt - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
   }
@@ -150,11 +158,38 @@ final class Joining {
     if (stored != null) {
       joined.accept(stored);
     }
+    if (mayFound && delayNanos > 0) {
+      log.info(
+          "Empty nodes with these options found a cluster by themselves, so lost disks can cause a"
+              + " second cluster. In production, set ManagedOptions.mayFound(false), or the option"
+              + " --join-only. A new cluster is then founded with \"skywalker init\".");
+    }
     call();
   }
 
   void stop() {
     isStopped = true;
+    order.fail(Status.STOPPED, "this node has stopped; " + waitsFor);
+  }
+
+  /** See {@link io.github.skywalker.api.Catalog#foundCluster}. Thread: any. */
+  CompletableFuture<String> order() {
+    if (cluster.card() != null) {
+      return CompletableFuture.completedFuture(cluster.id());
+    }
+    if (isStopped) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.STOPPED, "this node has stopped; " + waitsFor));
+    }
+    CompletableFuture<String> result = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          order.give(result);
+          if (isStopped) {
+            stop();
+          }
+        });
+    return result;
   }
 
   /** Returns why the node has not joined; null if it has. Thread: any. */
@@ -170,7 +205,10 @@ final class Joining {
       card.setClusterId(stored.getClusterId()).addAllFounders(stored.getFoundersList());
       card.addAllNodes(contacts());
     } else {
-      card.setObstacle(Strings.nullToEmpty(objection()));
+      String objection = objection();
+      card.setAwaitsOrder(objection == null && !mayFound)
+          .setObstacle(card.getAwaitsOrder() ? AWAITS_ORDER : Strings.nullToEmpty(objection))
+          .setOrdersFounding(order.isOwn());
     }
     return card.build();
   }
@@ -201,7 +239,10 @@ final class Joining {
     return Math.max(1, Math.min(MAX_PERIOD_NANOS, delayNanos / CALLS_IN_FOUNDING_DELAY));
   }
 
-  /** Returns why this node does not agree to found a cluster now; null if it does. Rule J3. */
+  /**
+   * Returns why not even an operator can found a cluster with this node now; null if one can. Rule
+   * J3.
+   */
   private @Nullable String objection() {
     if (awaitsUpgrade()) {
       return "its upgrade to format " + LEAST_FORMAT + " is not finalized";
@@ -209,8 +250,6 @@ final class Joining {
       return "it knows of an existing cluster";
     } else if (hasMetOlder) {
       return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
-    } else if (!mayFound) {
-      return "it may only join an existing cluster (ManagedOptions.mayFound)";
     } else if (clock.nanos() - startedAt < delayNanos) {
       return "it still listens for calls of an existing cluster";
     }
@@ -238,6 +277,9 @@ final class Joining {
 
   /** Takes the card of a node that has called this one, or that this one has called. */
   void met(NodeCard card) {
+    if (card.getOrdersFounding()) {
+      order.passed();
+    }
     if (!isValid(card) || card.getClusterId().isEmpty() || isStopped) {
       return;
     }
@@ -270,6 +312,11 @@ final class Joining {
   private void call() {
     if (isStopped) {
       return;
+    }
+    if (cluster.card() != null) {
+      order.succeed(cluster.id());
+    } else if (!order.isOwn() && !isStoring) {
+      order.fail(Status.UNAVAILABLE, waitsFor);
     }
     if (cluster.card() == null && !isAsking) {
       askAll();
@@ -337,7 +384,7 @@ final class Joining {
                                         + ", which a witness needs. Upgrade all nodes, and"
                                         + " finalize the upgrade");
                                 met(card);
-                              } else if (!isValid(card) || !card.getObstacle().isEmpty()) {
+                              } else if (!isValid(card) || objects(card)) {
                                 obstacles.add(
                                     address
                                         + ": "
@@ -385,6 +432,10 @@ final class Joining {
                   }
                 },
                 loop);
+  }
+
+  private boolean objects(NodeCard card) {
+    return !card.getObstacle().isEmpty() && !(card.getAwaitsOrder() && order.isInForce());
   }
 
   private void report(String reason) {

@@ -46,6 +46,7 @@ import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.paxos.managed.moves.Planner;
 import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
 import io.github.skywalker.paxos.managed.moves.TypeVersions;
+import io.github.skywalker.paxos.managed.replicas.FormerVotes;
 import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
 import io.github.skywalker.paxos.managed.replicas.OpenFailures;
 import io.github.skywalker.paxos.managed.replicas.ReplicaRemoval;
@@ -128,6 +129,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final NodeRouters routers;
   private final CatalogCalls calls;
   private final Surveys surveys;
+  private final FormerVotes votes;
   private final GroupEndings endings;
   private final Registration registration;
   private final ReplicaRemoval removal;
@@ -210,6 +212,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.removal = new ReplicaRemoval(resources, groups);
     this.openFailures =
         new OpenFailures(view, new PeerReplicas(resources.nodeId(), peers, grants, clock));
+    this.votes = new FormerVotes(resources, network, view, groups);
     this.replicas =
         new LocalReplicas(
             resources,
@@ -220,9 +223,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             removal,
             typeVersions,
             openFailures,
+            votes,
             this::listen);
     this.surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
-    this.endings = new GroupEndings(resources, network, view, access, surveys);
+    this.endings = new GroupEndings(resources, view, access, surveys);
+    this.joining = new Joining(resources, cluster, network, view, this::joined);
     this.calls =
         new CatalogCalls(
             resources,
@@ -231,8 +236,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             endings,
             new Sources(view, checkpoints),
             new LossSurvey(loop, view, access, betweenGroups),
+            joining,
             this::layout);
-    this.joining = new Joining(resources, cluster, network, view, this::joined);
     this.registration =
         new Registration(
             resources,
@@ -281,6 +286,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
           tasks.stop();
           loading.stop();
           endings.stop();
+          votes.stop();
         },
         loop);
   }
@@ -504,7 +510,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   /** Takes requests, surveys or answers of another node. */
   public void receivedFromNode(int node, Envelope message) {
-    if (message.hasSurvey() || message.hasSurveyAnswer()) {
+    if (FormerVotes.isFor(message)) {
+      loop.execute(() -> votes.received(node, message));
+    } else if (message.hasSurvey() || message.hasSurveyAnswer()) {
       loop.execute(() -> surveys.received(node, message));
     } else {
       routers.received(node, message);

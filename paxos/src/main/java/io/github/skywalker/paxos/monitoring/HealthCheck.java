@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -220,7 +221,19 @@ public final class HealthCheck {
         && finding.kind() != Kind.STOPPED
         && finding.kind() != Kind.REBUILDS
         && finding.kind() != Kind.DISPUTED
-        && group.isNew();
+        && group.isNew()
+        && hearsMajority(group.view());
+  }
+
+  /** Also true while the members are unknown. */
+  private boolean hearsMajority(GroupView view) {
+    long now = clock.nanos();
+    SortedSet<Member> members = view.membership().members();
+    return members.isEmpty()
+        || members.stream()
+                .filter(each -> each.nodeId() == self || grants.hears(each.nodeId(), now))
+                .count()
+            >= view.membership().majority();
   }
 
   /** Whether all groups have halted for good, as after a failure of the log. */
@@ -406,7 +419,8 @@ public final class HealthCheck {
 
   /**
    * Whether the machines lag by many instances, or lack any that were chosen while this node was
-   * away. A few instances can be many bytes, and so can a checkpoint.
+   * away, or if a value has not arrived within a lease. A few instances can be many bytes, and so
+   * can a checkpoint.
    */
   private boolean lags(ReadOnlyGroup group, GroupView view, long now) {
     long applied = group.appliedUpTo();
@@ -422,7 +436,9 @@ public final class HealthCheck {
       boolean isMissed =
           hosted == null
               ? node == view.masterBallot().node() && !peers.isCurrent(node)
-              : hosted.participation() == Participation.VOTES && hosted.catchUpTo() > applied;
+              : hosted.participation() == Participation.VOTES
+                  && (hosted.catchUpTo() > applied
+                      || peers.overdueUpTo(hosted, now) > view.chosenUpTo());
       if (isMissed && !view.leads()) {
         return true;
       }
@@ -482,9 +498,27 @@ public final class HealthCheck {
       return "no majority of the members is available: " + String.join("; ", missing);
     }
     String others = missing.isEmpty() ? "" : " (" + String.join("; ", missing) + ")";
+    if (isBehindWitness(group, view, now)) {
+      return "no master; this node lacks values that only a witness has reported. If that lasts,"
+          + " the witness has deleted them: start another full member, or recover the group"
+          + others;
+    }
     return grants.waitEnd(now) != Grants.NEVER
         ? "no master; after its restart, this node waits for the end of the last lease" + others
         : "no master is elected yet" + others;
+  }
+
+  private boolean isBehindWitness(ReadOnlyGroup group, GroupView view, long now) {
+    IntPredicate isAhead =
+        node -> {
+          PeerGroups.Hosted hosted = peers.find(node, group.id());
+          return hosted != null
+              && grants.hears(node, now)
+              && hosted.chosenUpTo() > view.chosenUpTo();
+        };
+    return !group.isWitness()
+        && group.roles().witnesses().stream().anyMatch(isAhead::test)
+        && group.roles().full().stream().noneMatch(isAhead::test);
   }
 
   /**

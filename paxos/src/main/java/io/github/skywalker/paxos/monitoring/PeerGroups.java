@@ -25,6 +25,7 @@ public final class PeerGroups {
    * @param catchUpTo the first {@code chosenUpTo} that the peer has reported since it was last
    *     connected or silent. This node has missed the values up to that instance, or knows them.
    * @param contact the {@link Peer#contact} in which {@code catchUpTo} was set
+   * @param history earlier reports of {@code chosenUpTo}
    */
   public record Hosted(
       long chosenUpTo,
@@ -36,7 +37,8 @@ public final class PeerGroups {
       boolean fastFailover,
       VersionReport versions,
       boolean machinesStopped,
-      long storedUpTo) {}
+      long storedUpTo,
+      ReportedProgress history) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -57,6 +59,9 @@ public final class PeerGroups {
 
     volatile boolean isClosing;
 
+    /** The nodes that answer the heartbeats of the peer. */
+    volatile Set<Integer> reached = Set.of();
+
     /** Whether the peer has failed to open some of its managed groups. */
     volatile boolean cannotOpen;
 
@@ -76,7 +81,12 @@ public final class PeerGroups {
   private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
+  private final long leaseNanos;
   private volatile boolean hasVersions;
+
+  public PeerGroups(long leaseNanos) {
+    this.leaseNanos = leaseNanos;
+  }
 
   /** Called when a peer was connected. */
   public void connected(int node) {
@@ -97,7 +107,8 @@ public final class PeerGroups {
    *
    * @param wasSilent whether the peer was not heard from within the lease
    */
-  public void heard(int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent) {
+  public void heard(
+      int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent, long now) {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
       peer = new Peer(boot);
@@ -111,11 +122,12 @@ public final class PeerGroups {
       peer.lastSentNanos = heartbeat.sentNanos();
     }
     peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
+    peer.reached = heartbeat.links().reached();
     if (wasSilent) {
       peer.beginContact();
     }
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
-      take(peer, mark);
+      take(peer, mark, now);
       if (!mark.versions().isNone()) {
         hasVersions = true;
       }
@@ -155,7 +167,7 @@ public final class PeerGroups {
     return peer != null && peer.cannotOpen && lacks(node, group);
   }
 
-  private static void take(Peer peer, Heartbeats.GroupProgress mark) {
+  private void take(Peer peer, Heartbeats.GroupProgress mark, long now) {
     if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
       peer.groups.remove(mark.group());
       return;
@@ -177,7 +189,22 @@ public final class PeerGroups {
             mark.fastFailover(),
             mark.versions(),
             mark.machinesStopped(),
-            mark.storedUpTo()));
+            mark.storedUpTo(),
+            (before == null ? ReportedProgress.none(now) : before.history)
+                .with(mark.chosenUpTo(), now, leaseNanos)));
+  }
+
+  /**
+   * Returns an instance that a peer reported as chosen at least a lease ago; 0 if there is none.
+   */
+  long overdueUpTo(Hosted hosted, long now) {
+    return hosted.history.upToAt(now - leaseNanos);
+  }
+
+  /** Returns whether a peer has reported that a node answers it. */
+  boolean reaches(int node, int other) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.reached.contains(other);
   }
 
   /** Returns whether any peer has ever reported a machine with a version. */

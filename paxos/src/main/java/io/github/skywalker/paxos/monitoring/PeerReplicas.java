@@ -17,17 +17,18 @@ public final class PeerReplicas {
    * @param full the number of members that are no witnesses
    * @param working the replicas that are open and whose machines run
    * @param stopped the replicas that wait, are rebuilt, have ended or cannot be opened
+   * @param outvoted the full members that are down, if the others have a majority with witnesses
    */
-  public record Count(int members, int full, int working, int stopped) {
+  public record Count(int members, int full, int working, int stopped, int outvoted) {
 
     /** Whether a stopped replica on this node means that the group is broken. */
     public boolean shareFault() {
-      return working == 0 && 2 * (stopped + 1) > full;
+      return working == 0 && 2 * (stopped + 1) > full - outvoted;
     }
 
     /** Whether the members without a stopped replica are no majority, or only witnesses. */
     boolean blockGroup() {
-      return stopped > 0 && (2 * stopped >= members || stopped == full);
+      return stopped > 0 && (2 * stopped >= members || stopped == full - outvoted);
     }
   }
 
@@ -62,6 +63,22 @@ public final class PeerReplicas {
         working++;
       }
     }
-    return new Count(members.size(), full.size(), working, stopped);
+    return new Count(members.size(), full.size(), working, stopped, outvoted(members, now));
+  }
+
+  /** A member that a witness reaches is not down: this node may just have started. */
+  private int outvoted(MemberRoles members, long now) {
+    List<Integer> witnesses = members.witnesses().stream().filter(node -> runs(node, now)).toList();
+    List<Integer> down =
+        members.full().stream()
+            .filter(node -> !runs(node, now))
+            .filter(node -> witnesses.stream().noneMatch(witness -> peers.reaches(witness, node)))
+            .toList();
+    int running = members.full().size() - down.size() + witnesses.size();
+    return witnesses.isEmpty() || 2 * running <= members.size() ? 0 : down.size();
+  }
+
+  private boolean runs(int node, long now) {
+    return node == self || grants.hears(node, now);
   }
 }

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,9 +40,6 @@ public final class ReplicaCheck {
   private static final String NOT_OPEN =
       "the data directory contains the group, but it is not open on this node. Add it to"
           + " NodeOptions.groups, or call createGroup";
-
-  /** The time that a full member gets to learn the values of this node, and to report that. */
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -122,7 +120,7 @@ public final class ReplicaCheck {
   }
 
   /** Returns the members that vote and are no witnesses, and whose machines run. */
-  List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
+  public List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
     return group.roles().full().stream().filter(node -> works(group, node, now)).toList();
   }
 
@@ -182,18 +180,21 @@ public final class ReplicaCheck {
    * See {@link ClusterControl#checkStop}.
    *
    * @param loop runs the check, and completes the future
+   * @param lease the time that the other members get to learn the values of this node, and to
+   *     report that
    */
-  public CompletableFuture<StopCheck> checkStop(RunLoop loop) {
-    long deadline = clock.nanos() + CATCH_UP_NANOS;
+  public CompletableFuture<StopCheck> checkStop(RunLoop loop, Duration lease) {
+    long deadline = clock.nanos() + lease.toNanos();
     Map<Integer, Long> known = new HashMap<>();
     return CompletableFuture.completedFuture(known)
         .thenComposeAsync(empty -> checkStop(empty, deadline, loop), loop);
   }
 
   /**
-   * Repeats the check while another full member only has to learn values.
+   * Repeats the check while other members only have to learn values. Their number tells nothing: a
+   * few values on a slow link can take minutes.
    *
-   * @param known the last chosen instance of each group with a witness, at its first check
+   * @param known the last chosen instance of each group, at its first check
    */
   private CompletableFuture<StopCheck> checkStop(
       Map<Integer, Long> known, long deadline, RunLoop loop) {
@@ -206,10 +207,11 @@ public final class ReplicaCheck {
         continue;
       }
       MemberRoles roles = group.roles();
-      String obstacle = withoutMajority(group, now);
+      long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
+      String obstacle = withoutMajority(group, needed, now);
+      isLearning |= obstacle != null && withoutMajority(group, 0, now) == null;
       if (obstacle == null && roles.isFull(self) && roles.hasWitness()) {
         List<Integer> others = successors(group, now);
-        long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
         obstacle = withoutState(group, others, needed);
         isLearning |= obstacle != null && !others.isEmpty();
       }
@@ -229,7 +231,7 @@ public final class ReplicaCheck {
    */
   private List<Integer> successors(ReadOnlyGroup group, long now) {
     return group.roles().fullExcept(self).stream()
-        .filter(node -> whyNotCounted(group, node, now) == null)
+        .filter(node -> whyNotCounted(group, node, 0, now) == null)
         .filter(node -> works(group, node, now) || !hasRunningMachines(group))
         .toList();
   }
@@ -245,12 +247,8 @@ public final class ReplicaCheck {
           + self
           + " is the last full member that works and has caught up, and a witness cannot lead";
     }
-    for (int node : others) {
-      PeerGroups.Hosted hosted = peers.find(node, group.id());
-      long reported = hosted == null ? 0 : hosted.chosenUpTo();
-      if (Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= needed) {
-        return null;
-      }
+    if (others.stream().anyMatch(node -> hasLearned(group, node, needed))) {
+      return null;
     }
     return "the other full members "
         + others
@@ -259,12 +257,19 @@ public final class ReplicaCheck {
         + ", and a witness may have deleted these. Wait until one has caught up";
   }
 
-  private @Nullable String withoutMajority(ReadOnlyGroup group, long now) {
+  private boolean hasLearned(ReadOnlyGroup group, int node, long instance) {
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    long reported = hosted == null ? 0 : hosted.chosenUpTo();
+    return Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= instance;
+  }
+
+  private @Nullable String withoutMajority(ReadOnlyGroup group, long needed, long now) {
     Membership membership = group.membership();
     List<String> missing = new ArrayList<>();
     List<Integer> voters = new ArrayList<>();
     for (Member member : membership.members()) {
-      String why = member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), now);
+      String why =
+          member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), needed, now);
       if (why != null) {
         missing.add("node " + member.nodeId() + " " + why);
       } else if (member.nodeId() != self) {
@@ -296,7 +301,7 @@ public final class ReplicaCheck {
   }
 
   /** Returns why a group cannot rely on the vote of a peer; null if it can. */
-  private @Nullable String whyNotCounted(ReadOnlyGroup group, int node, long now) {
+  private @Nullable String whyNotCounted(ReadOnlyGroup group, int node, long needed, long now) {
     if (!peers.isConnected(node) || !grants.hears(node, now)) {
       return "does not answer";
     }
@@ -311,9 +316,11 @@ public final class ReplicaCheck {
     if (hosted == null || !peers.isCurrent(node)) {
       return "has not reported the group yet";
     }
-    long needed =
+    long near =
         Math.max(group.membership().version(), group.view().chosenUpTo() - Replica.NEAR_INSTANCES);
-    return hosted.chosenUpTo() < needed ? "has not caught up" : null;
+    return hosted.chosenUpTo() < near || !hasLearned(group, node, needed)
+        ? "has not caught up"
+        : null;
   }
 
   /** Returns why a running peer does not vote in a group; null if it votes, or that is unknown. */

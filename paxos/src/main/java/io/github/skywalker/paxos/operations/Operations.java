@@ -430,6 +430,16 @@ public final class Operations {
                 "Group \"{name}\" moves from {fromAddress} to {toAddress}. \"moves\" shows the"
                     + " progress.")
             .takes(NAMED_GROUP, FROM, TO),
+        changes(
+                "init",
+                "Founds a new cluster of nodes that never found one by themselves.",
+                (node, request) ->
+                    node.control()
+                        .catalog()
+                        .foundCluster()
+                        .thenApply(id -> List.of(new Row().with("cluster", id))))
+            .onlyManaged()
+            .says("The node belongs to the cluster {cluster}."),
         changesCatalog(
                 "pause-moves",
                 "Cancels the moves of replicas, and starts no others.",

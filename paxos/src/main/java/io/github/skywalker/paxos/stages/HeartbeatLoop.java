@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
 import com.google.common.collect.Collections2;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
@@ -11,15 +12,18 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.FastFailover;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.masters.TieBreaker;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
@@ -60,6 +64,8 @@ final class HeartbeatLoop {
   private final BooleanSupplier cannotOpen;
   private final Map<Integer, Long> fetched;
   private final VersionRaiser raiser;
+  private final IdleHints hints = new IdleHints();
+  private final TieBreaker tieBreaker;
 
   /** The groups whose progress the next heartbeat reports. */
   private final Queue<Group> changed = new ThreadSafeQueue<>();
@@ -91,7 +97,9 @@ final class HeartbeatLoop {
       Map<Integer, Group> groups,
       Runnable onBeat,
       BooleanSupplier cannotOpen,
-      Map<Integer, Long> fetched) {
+      Map<Integer, Long> fetched,
+      TieBreaker tieBreaker) {
+    this.tieBreaker = tieBreaker;
     this.self = resources.nodeId();
     this.peers = peers;
     this.heartbeats = peers.heartbeats;
@@ -152,6 +160,8 @@ final class HeartbeatLoop {
     heartbeats.setTransfers(transfers());
     onBeat.run();
     raiser.check();
+    hints.beat();
+    tieBreaker.beat();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(
         Collections2.transform(groups.values(), Group::readOnly), clock.nanos());
@@ -195,6 +205,9 @@ final class HeartbeatLoop {
     if (!fetched.isEmpty()) {
       encoded = HeartbeatCodec.withFetched(encoded, fetched);
     }
+    if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
+      encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
+    }
     network.sendFirst(node, peers.admission.addRefusals(encoded)); // Rule S1.
   }
 
@@ -216,6 +229,7 @@ final class HeartbeatLoop {
               group.storedUpTo()));
       busy.add(group);
       raiser.changed(group);
+      hints.progressed(group);
     }
   }
 
@@ -280,11 +294,10 @@ final class HeartbeatLoop {
       throws MessageCodec.MalformedMessageException {
     long cost = Mailbox.cost(message);
     Heartbeats.Heartbeat heartbeat = HeartbeatCodec.read(message.getHeartbeat());
-    boolean lacksGroups = message.getHeartbeat().getCannotOpen();
-    Map<Integer, Long> transfers = message.getHeartbeat().getFetchedMebibytesMap();
+    Heartbeat encoded = message.getHeartbeat();
     loops
         .mailboxOfHeartbeats()
-        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, lacksGroups, transfers));
+        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, encoded));
   }
 
   /** Receives the answer to a heartbeat. Thread: any. */
@@ -305,20 +318,19 @@ final class HeartbeatLoop {
             });
   }
 
-  private void answer(
-      int from,
-      int fromBoot,
-      Heartbeats.Heartbeat heartbeat,
-      boolean lacksGroups,
-      Map<Integer, Long> transfers) {
+  private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat, Heartbeat encoded) {
     if (stopped) {
       return;
     }
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
     peerGroups.heard(
-        from, fromBoot, heartbeat, isNew); // Before the grant, which the health check reads first.
-    peerGroups.setCannotOpen(from, fromBoot, lacksGroups);
-    peerGroups.setFetched(from, fromBoot, transfers);
+        from,
+        fromBoot,
+        heartbeat,
+        isNew,
+        clock.nanos()); // Before the grant, which the health check reads first.
+    peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
+    peerGroups.setFetched(from, fromBoot, encoded.getFetchedMebibytesMap());
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;
@@ -328,6 +340,7 @@ final class HeartbeatLoop {
     if (isNew) {
       wakeGroups();
     }
+    encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
       Group group = groups.get(mark.group());
       if (group == null) {
@@ -348,6 +361,14 @@ final class HeartbeatLoop {
             .mailboxOf(group.id())
             .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
       }
+    }
+  }
+
+  /** The witness repeats its request, so the result does not matter. Rule W10. */
+  private void withdraw(@Nullable Group group, int witness) {
+    if (group != null && group.view().leads() && group.roles().witnesses().contains(witness)) {
+      group.transferMaster(
+          Event.Retire.UNREACHABLE, (ProposeCallback & LibraryCallback) result -> {});
     }
   }
 

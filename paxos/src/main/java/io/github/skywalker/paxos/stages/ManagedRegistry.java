@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.GroupWriter;
 import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.copy.VoteMerge;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.Group;
@@ -20,6 +21,7 @@ import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.LoggedVotes;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
@@ -294,14 +296,39 @@ public final class ManagedRegistry implements HostedGroups {
         loops.ofCheckpoints(group),
         () -> {
           GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
-          // A copy that a crash has interrupted lacks the state record.
-          boolean isUsable =
-              log.state(group) != null
-                  && log.damageOf(group) == null
-                  && !registry.wasRemoved(group)
-                  && (checkpoints == null || checkpoints.disputedInstance() == 0);
-          return isUsable ? SavedGroup.stored(checkpoints, log, group).upTo() : 0;
+          return isUsable(group, checkpoints)
+              ? SavedGroup.stored(checkpoints, log, group).upTo()
+              : 0;
         });
+  }
+
+  private boolean isUsable(int group, @Nullable GroupCheckpoints checkpoints) throws IOException {
+    LogStore log = resources.storage().log();
+    // A copy that a crash has interrupted lacks the state record.
+    return log.state(group) != null
+        && log.damageOf(group) == null
+        && !registry.wasRemoved(group)
+        && (checkpoints == null || checkpoints.disputedInstance() == 0);
+  }
+
+  @Override
+  public CompletableFuture<LoggedVotes> votes(int group, long after) {
+    if (!contains(group)) {
+      return CompletableFuture.completedFuture(LoggedVotes.getDefaultInstance());
+    }
+    return close(group)
+        .thenCompose(
+            closed ->
+                call(
+                    loops.ofCheckpoints(group),
+                    () ->
+                        isUsable(group, resources.storage().checkpoints(group))
+                            ? VoteMerge.read(
+                                resources.storage().log(),
+                                group,
+                                after,
+                                resources.options().maxFrameBytes() / 2)
+                            : LoggedVotes.getDefaultInstance()));
   }
 
   @Override
@@ -317,21 +344,44 @@ public final class ManagedRegistry implements HostedGroups {
   }
 
   @Override
-  public CompletableFuture<Void> copy(int from, int group, Membership founding) {
+  public CompletableFuture<Void> copy(int from, int group, Membership founding, OtherVotes others) {
     LogStore log = resources.storage().log();
-    Writing writing =
-        writer ->
-            writer.write(
-                SavedGroup.stored(resources.storage().checkpoints(from), log, from),
-                group,
-                founding,
-                copied -> {});
     return call(loops.slowTasks(), () -> isCopied(log, from, group))
         .thenCompose(
             exists ->
                 exists
                     ? CompletableFuture.completedFuture(null)
-                    : close(from).thenCompose(closed -> rewrite(group, writing)));
+                    : close(from)
+                        .thenCompose(
+                            closed ->
+                                call(
+                                    loops.ofCheckpoints(from),
+                                    () -> VoteMerge.knownChosen(log, from)))
+                        .thenCompose(
+                            known ->
+                                others
+                                    .after(known)
+                                    .thenCompose(
+                                        votes ->
+                                            rewrite(
+                                                group,
+                                                writer ->
+                                                    writer.write(
+                                                        merged(from, known, votes),
+                                                        group,
+                                                        founding,
+                                                        copied -> {})))));
+  }
+
+  private SavedGroup merged(int group, long knownChosen, List<List<LoggedVotes>> others)
+      throws IOException {
+    LogStore log = resources.storage().log();
+    VoteMerge merge = new VoteMerge();
+    for (List<LoggedVotes> ofNode : others) {
+      merge.add(group, ofNode);
+    }
+    return merge.complete(
+        SavedGroup.stored(resources.storage().checkpoints(group), log, group), log, knownChosen);
   }
 
   /** Whether a group must be opened without making its copy. Throws if neither is safe. */

@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.masters.TieBreaker;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
@@ -73,7 +74,7 @@ public final class NodeGroups {
     this.resources = resources;
     this.peers = peers;
     this.open = open;
-    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants);
+    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly.values());
     this.services =
         new NodeServices(
             resources,
@@ -104,7 +105,18 @@ public final class NodeGroups {
             : Map.of();
     this.heartbeatLoop =
         new HeartbeatLoop(
-            resources, peers, open, this::afterBeat, monitors.health::cannotOpen, fetched);
+            resources,
+            peers,
+            open,
+            this::afterBeat,
+            monitors.health::cannotOpen,
+            fetched,
+            new TieBreaker(
+                resources,
+                peers.heartbeats,
+                monitors.links,
+                readOnly.values(),
+                group -> monitors.replicas.workingFullMembers(group, clock.nanos())));
     this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop, witnessLog);
     start();
   }

@@ -62,7 +62,7 @@ public final class NodePeers {
   public final OpenCalls calls = new OpenCalls();
 
   /** The groups that the peers have reported in their heartbeats. */
-  public final PeerGroups hosted = new PeerGroups();
+  public final PeerGroups hosted;
 
   /**
    * Opens the network.
@@ -70,6 +70,7 @@ public final class NodePeers {
    * @param groups a view of the groups that will be open on the node
    */
   public NodePeers(NodeResources resources, Collection<Group> groups) throws IOException {
+    this.hosted = new PeerGroups(resources.options().lease().toNanos());
     NodeOptions options = resources.options();
     NodeStorage storage = resources.storage();
     Loops loops = resources.loops();

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
+import com.google.common.collect.SortedSetMultimap;
+import com.google.common.collect.TreeMultimap;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -10,6 +12,9 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +36,15 @@ final class WitnessLog implements WitnessRetention {
   private final Grants grants;
   private final LogStore store;
   private final Clock clock;
+  private final Collection<ReadOnlyGroup> groups;
+  private final LackingMembers lacking;
   private volatile boolean isOverfull;
 
-  WitnessLog(NodeResources resources, PeerGroups peers, Grants grants) {
+  WitnessLog(
+      NodeResources resources, PeerGroups peers, Grants grants, Collection<ReadOnlyGroup> groups)
+      throws IOException {
+    this.groups = groups;
+    this.lacking = new LackingMembers(resources);
     this.self = resources.nodeId();
     this.options = resources.options();
     this.peers = peers;
@@ -48,6 +59,13 @@ final class WitnessLog implements WitnessRetention {
         options.witness()
             && store.usedBytes() > options.maxLogBytes()
             && !store.groupsToClean().isEmpty();
+    if (options.witness() && lacking.isDue(clock.nanos())) {
+      SortedSetMultimap<Integer, Integer> found = TreeMultimap.create();
+      for (ReadOnlyGroup group : groups) {
+        lackingMembers(group).forEach(node -> found.put(node, group.id()));
+      }
+      lacking.update(found, node -> peers.bootOf(node) != 0);
+    }
   }
 
   /** Returns whether the witness waits for the cleaning of its log. */
@@ -70,8 +88,9 @@ final class WitnessLog implements WitnessRetention {
         onOne = Math.max(onOne, stored);
       }
     }
-    // One more value stays, because a member compares its last one before it learns (Rule V1).
-    return Math.max(onAll, Math.min(onOne, store.lastInTheWay(group) + 1)) - 1;
+    // While there is room, one more value stays: a member compares its last one before it learns
+    // (Rule V1).
+    return Math.max(onAll - 1, Math.min(onOne, store.lastInTheWay(group)));
   }
 
   private boolean isUp(int node) {
@@ -86,19 +105,30 @@ final class WitnessLog implements WitnessRetention {
     if (isOverfull) {
       return OVERFULL;
     }
-    for (int node : group.roles().full()) {
-      PeerGroups.Hosted hosted = peers.find(node, group.id());
-      // A member that has not reported since the start lacks all values that were deleted since.
-      long known = hosted == null ? group.deletedAtOpening() : hosted.chosenUpTo();
-      if (known < group.deletedUpTo()) {
-        return "node "
-            + node
-            + " lacks values that this witness does not keep, so it can catch up only from another"
-            + " full member. Keep that member running, and start or replace node "
-            + node
-            + ". A larger NodeOptions.maxLogBytes bridges a longer outage";
-      }
-    }
-    return null;
+    return lackingMembers(group)
+        .findFirst()
+        .map(
+            node ->
+                "node "
+                    + node
+                    + " lacks values that this witness does not keep, so it can catch up only from"
+                    + " another full member. Keep that member running, and start or replace node "
+                    + node
+                    + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
+        .orElse(null);
+  }
+
+  private Stream<Integer> lackingMembers(ReadOnlyGroup group) {
+    return group.deletedUpTo() == 0 || !group.membership().contains(self)
+        ? Stream.empty()
+        : group.roles().full().stream().filter(node -> lacks(node, group));
+  }
+
+  private boolean lacks(int node, ReadOnlyGroup group) {
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    // A member that has not reported since the start lacks all values that were deleted since.
+    return hosted == null
+        ? lacking.contains(node, group.id()) || group.deletedAtOpening() < group.deletedUpTo()
+        : hosted.chosenUpTo() < group.deletedUpTo();
   }
 }

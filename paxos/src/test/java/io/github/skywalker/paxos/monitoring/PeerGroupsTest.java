@@ -12,12 +12,12 @@ class PeerGroupsTest {
 
   @Test
   void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
-    PeerGroups peers = new PeerGroups();
+    PeerGroups peers = new PeerGroups(1);
     var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
 
-    peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true);
-    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), false);
-    peers.heard(2, 1, new Heartbeats.Heartbeat(30, 1, List.of()), false);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), false, 0);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(30, 1, List.of()), false, 0);
 
     assertFalse(peers.lacks(2, 7));
     assertTrue(peers.lacks(2, 8));

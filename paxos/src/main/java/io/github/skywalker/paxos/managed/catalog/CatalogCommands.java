@@ -80,7 +80,9 @@ public final class CatalogCommands {
   }
 
   public static String noGroup(String name) {
-    return "the cluster has no group with the name \"" + name + "\"";
+    return "the cluster has no group with the name \""
+        + name
+        + "\": it was deleted, or never created";
   }
 
   /* Nodes. */

@@ -4,6 +4,8 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.LoggedVotes;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +37,15 @@ public interface HostedGroups {
    * Writes a group that is not open with the state and the votes of another group of this node,
    * which it closes first. Does nothing if that was done before.
    */
-  CompletableFuture<Void> copy(int from, int group, Membership founding);
+  CompletableFuture<Void> copy(int from, int group, Membership founding, OtherVotes others);
+
+  /** Fetches the votes of the other nodes after an instance, as the pieces of each node. */
+  interface OtherVotes {
+    CompletableFuture<List<List<LoggedVotes>>> after(long instance);
+  }
+
+  /** Returns the next values and votes in the log of a group; none if they cannot be trusted. */
+  CompletableFuture<LoggedVotes> votes(int group, long after);
 
   /** Gives all groups access to the catalog. Called once, before a managed group is opened. */
   void use(CatalogFacts facts);

@@ -53,6 +53,7 @@ public final class LocalReplicas {
   private final ReplicaRemoval removal;
   private final TypeVersions versions;
   private final OpenFailures failures;
+  private final FormerVotes votes;
   private final CatalogAccess catalog;
   private final Consumer<GroupOptions.Builder> listen;
 
@@ -82,6 +83,7 @@ public final class LocalReplicas {
       ReplicaRemoval removal,
       TypeVersions versions,
       OpenFailures failures,
+      FormerVotes votes,
       Consumer<GroupOptions.Builder> listen) {
     this.resources = resources;
     this.options = resources.options();
@@ -94,6 +96,7 @@ public final class LocalReplicas {
     this.removal = removal;
     this.versions = versions;
     this.failures = failures;
+    this.votes = votes;
     this.mover = new Mover(options, view, tasks, catalog);
     this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
@@ -274,7 +277,11 @@ public final class LocalReplicas {
     CompletableFuture<Void> opened =
         isCopiedHere(row)
             ? groups
-                .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
+                .copy(
+                    row.getRecoveredFrom(),
+                    row.getId(),
+                    Membership.founding(founders),
+                    after -> votes.fetch(row.getRecoveredFrom(), after))
                 .thenCompose(copied -> former.reportCopy(row))
                 .thenCompose(reported -> open(row, type, founders))
             : open(row, type, founders);

@@ -43,6 +43,9 @@ public final class OpenFailures {
   /** For each type, the reason of each replica that was replaced because its machine had failed. */
   private final Map<String, Map<Integer, String>> failedMachines = new ConcurrentHashMap<>();
 
+  /** If not, the release is the probable cause, also if it fails on all nodes. */
+  private volatile boolean hasOpenedAny;
+
   public OpenFailures(ClusterView view, PeerReplicas peers) {
     this.view = view;
     this.peers = peers;
@@ -67,6 +70,9 @@ public final class OpenFailures {
   void opened(CatalogGroup row, @Nullable Throwable failure) {
     if (failure == null) {
       reasons.remove(row.getId());
+      if (row.getId() != Catalog.GROUP) {
+        hasOpenedAny = true;
+      }
     } else if (row.getId() != Catalog.GROUP) {
       Throwable cause = Throwables.getRootCause(failure);
       reasons.put(row.getId(), Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
@@ -155,13 +161,13 @@ public final class OpenFailures {
           : null;
     }
     if (row.getMembersCount() > 1) {
-      return new Unopened(id, reason, others.shareFault(), !others.shareFault());
+      return new Unopened(id, reason, others.shareFault(), !others.shareFault() || !hasOpenedAny);
     }
     // No other node has tried this group, so the other groups of its type decide.
     boolean isOwnFault =
         isUnusable(row.getType())
             && worksElsewhere.computeIfAbsent(row.getType(), this::mayWorkElsewhere);
-    return new Unopened(id, reason, true, isOwnFault);
+    return new Unopened(id, reason, true, isOwnFault || !hasOpenedAny);
   }
 
   private boolean isUnusable(String type) {

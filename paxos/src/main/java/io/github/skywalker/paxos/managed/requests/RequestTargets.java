@@ -88,7 +88,9 @@ final class RequestTargets {
     String name = request.getName();
     String detail =
         name.isEmpty()
-            ? "the cluster has no group with the id " + request.getGroup()
+            ? "the cluster has no group with the id "
+                + request.getGroup()
+                + ": it was deleted or recovered, or never created"
             : CatalogCommands.noGroup(
                 name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
     return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();

@@ -57,6 +57,11 @@ final class ManagedScript {
   /** The join addresses of the next processes. */
   List<Host> join;
 
+  /** The hosts that start without a type of groups. */
+  List<Host> witnesses = List.of();
+
+  boolean mayFound = true;
+
   /** Runs after each execution on any replica. */
   Runnable onExecution = () -> {};
 
@@ -76,13 +81,19 @@ final class ManagedScript {
 
   /** Returns the options of a process, whose groups get some limits. */
   ManagedOptions options(Host host, UnaryOperator<GroupOptions.Builder> limits) {
-    return ManagedOptions.builder()
-        .address(ManagedHosts.address(host))
-        .zone(zone(host))
-        .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
-        .foundingDelay(Duration.ofNanos(script.swarm.leaseNanos / 2))
-        .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
-        .pinTime(Duration.ofNanos(PIN_LEASES * script.swarm.leaseNanos))
+    ManagedOptions.Builder options =
+        ManagedOptions.builder()
+            .address(ManagedHosts.address(host))
+            .zone(zone(host))
+            .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
+            .foundingDelay(Duration.ofNanos(script.swarm.leaseNanos / 2))
+            .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
+            .pinTime(Duration.ofNanos(PIN_LEASES * script.swarm.leaseNanos))
+            .mayFound(mayFound);
+    if (witnesses.contains(host)) {
+      return options.build();
+    }
+    return options
         .clientsMaySubscribe(true)
         .groupType(
             TYPE,

@@ -266,6 +266,7 @@ public final class SimulatedRun {
       case SIZES -> new SizesRun(script, scripted).play();
       case REBUILDS -> new RebuildsRun(script, scripted).play();
       case PROMISES -> new PromisesRun(script, scripted).play();
+      case OUTAGES -> new OutagesRun(script, scripted).play();
       case VOLUMES -> new VolumesRun(script, scripted).play();
       case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
@@ -274,6 +275,9 @@ public final class SimulatedRun {
       case RELEASES, ROLLOUTS -> releases.play();
       case MIXED -> mixed.play();
       default -> playRandomly();
+    }
+    if (hosted == null && !judge.hasFailed()) {
+      new ServiceCheck(script).play(draws.of("last outage"));
     }
     figures.count("seeds");
     figures.count("seeds with " + swarm.founders + " founders");
@@ -397,6 +401,9 @@ public final class SimulatedRun {
       return node.managed(releases.options(process, this::limit)).build();
     }
     if (scripted != null) {
+      if (scripted.witnesses.contains(process.host())) {
+        node.witness(true).segmentBytes(1 << 20).maxLogBytes(OutagesRun.WITNESS_LOG_BYTES);
+      }
       return node.managed(scripted.options(process.host(), this::limit)).build();
     }
     if (senders != null) {

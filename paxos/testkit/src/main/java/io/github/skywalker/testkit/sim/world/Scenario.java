@@ -111,6 +111,9 @@ public enum Scenario {
   /** Groups with feeds and messages come, go and halt; see {@code PromisesRun}. */
   PROMISES,
 
+  /** Two full sites and a witness have long outages and a cut; see {@code OutagesRun}. */
+  OUTAGES,
+
   /** States, events and logs fill small volumes; see {@code VolumesRun}. */
   VOLUMES,
 
@@ -173,6 +176,7 @@ public enum Scenario {
         || this == ZONES
         || this == REBUILDS
         || this == PROMISES
+        || this == OUTAGES
         || this == VOLUMES;
   }
 
@@ -185,7 +189,8 @@ public enum Scenario {
 
   /** Whether the periods and sizes are the defaults of the library, because the run measures. */
   boolean hasDefaults() {
-    return this == LINKS
+    return this == OUTAGES
+        || this == LINKS
         || this == SITES
         || this == REBUILDS
         || this == PROMISES
@@ -496,6 +501,7 @@ public enum Scenario {
               .part("reads", 0, 0.3);
       case LINKS, REBUILDS, PROMISES -> withDefaults();
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
+      case OUTAGES -> withDefaults().part("segments", 1, 1);
       case SITES ->
           withDefaults()
               .part("cluster", 0, 0.6)
@@ -657,7 +663,7 @@ public enum Scenario {
               "results on the disk",
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
-      case PROMISES -> List.of("steps of managed scripts");
+      case PROMISES, OUTAGES -> List.of("steps of managed scripts");
       case REBUILDS -> List.of("steps of managed scripts", "replicas rebuilt");
       case VOLUMES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.backup;
+package io.github.skywalker.paxos.copy;
 
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
@@ -9,10 +9,10 @@ import java.util.List;
  *
  * @param isKnownChosen whether another record of that log shows that the instance is chosen
  */
-record Vote(LogRecordCodec.Held held, boolean isKnownChosen) {
+public record Vote(LogRecordCodec.Held held, boolean isKnownChosen) {
 
   /** Returns the value that is known to be chosen, else that of the highest ballot. Rule P9. */
-  static Value decide(List<Vote> votes) {
+  public static Value decide(List<Vote> votes) {
     Vote best = votes.get(0);
     for (Vote vote : votes) {
       if (vote.isKnownChosen || vote.held.chosen()) {
