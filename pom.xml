@@ -33,6 +33,7 @@
     <module>paxos/tool</module>
     <module>api/metrics</module>
     <module>api/typed</module>
+    <module>api/coordination</module>
     <module>machine/rocksdb</module>
     <module>examples</module>
   </modules>

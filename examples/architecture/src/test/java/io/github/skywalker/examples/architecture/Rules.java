@@ -66,6 +66,7 @@ final class Rules {
           entry("proto", PROTOBUF),
           entry("storage", "util" + LEVELDB),
           entry("network", "api util proto" + PROTOBUF + NETTY),
+          entry("coordination", "api"),
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage" + PROTOBUF),
           entry("machine.rocksdb", "api api.typed paxos org.rocksdb" + GUAVA),

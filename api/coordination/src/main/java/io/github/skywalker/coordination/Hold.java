@@ -1,0 +1,209 @@
+package io.github.skywalker.coordination;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A lock that this process holds, or one term as a leader. A hold that has ended never returns.
+ *
+ * <p>Thread: any. No method blocks.
+ */
+public final class Hold implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Hold.class);
+
+  /** Present while the thread runs a callback for which a hand-over waits. */
+  private static final ThreadLocal<Hold> CALLING = new ThreadLocal<>();
+
+  private enum Phase {
+    HELD,
+    /** The holder has closed its lock, and needs no callback. */
+    UNLOCKED,
+    LOST
+  }
+
+  private final String queue;
+  private final long token;
+  private final BooleanSupplier isLeaseValid;
+  private final Environment environment;
+  private final Runnable handOver;
+
+  /** Completed when the group has executed the release. */
+  final CompletableFuture<Void> released = new CompletableFuture<>();
+
+  private final Object lock = new Object();
+
+  // Guarded by `lock`.
+  private Phase phase = Phase.HELD;
+  private final List<Runnable> listeners = new ArrayList<>();
+  private boolean areListenersRunning;
+  private boolean isHandedOver;
+
+  /** The thread that runs the task of a leader, or null. Guarded by `lock`. */
+  private @Nullable Thread worker;
+
+  /**
+   * Creates a hold.
+   *
+   * @param handOver runs once on the loop, when the hold has ended and its callbacks have returned
+   */
+  Hold(String queue, long token, BooleanSupplier isValid, Environment where, Runnable handOver) {
+    this.queue = queue;
+    this.token = token;
+    this.isLeaseValid = isValid;
+    this.environment = where;
+    this.handOver = handOver;
+  }
+
+  /** Returns the name of the lock or the election. */
+  public String name() {
+    return queue.substring(1);
+  }
+
+  /**
+   * Returns the fencing token, which is higher than that of each earlier holder. Pass it with each
+   * write to a resource that refuses tokens below the highest one that it has seen. Only that
+   * protects against a holder that pauses between {@link #isHeld} and its write.
+   */
+  public long token() {
+    return token;
+  }
+
+  /**
+   * Returns whether this process is the only holder now. The call reads the monotonic clock, so it
+   * is also right just after a pause of the process. It sends no message.
+   */
+  public boolean isHeld() {
+    synchronized (lock) {
+      if (!isLeaseValid.getAsBoolean()) {
+        lose();
+      }
+      return phase == Phase.HELD;
+    }
+  }
+
+  /**
+   * Adds a callback for the end of this hold, other than the {@link #close} of a lock. It is called
+   * once, on another thread; or at once on this one, if the hold is already lost. A process that
+   * can still renew its lease hands over only when the callback has returned. Otherwise the
+   * callback has at least a tenth of the lease until a successor begins.
+   */
+  public void onLoss(Runnable callback) {
+    synchronized (lock) {
+      if (isHeld()) {
+        listeners.add(callback);
+      }
+      if (phase != Phase.LOST) {
+        return;
+      }
+    }
+    callback.run();
+  }
+
+  /** Calls {@link #release}, and does not wait. */
+  @Override
+  public void close() {
+    var unused = release();
+  }
+
+  /**
+   * Ends the hold. A leader stands again, behind the other candidates.
+   *
+   * @return completes when the group has the release; at once if the hold had ended before. After a
+   *     failure, the release is repeated in the background.
+   */
+  public CompletableFuture<Void> release() {
+    synchronized (lock) {
+      boolean wasHeld = phase == Phase.HELD;
+      if (Thread.currentThread().equals(worker)) {
+        worker = null; // The task may wait for the result.
+      }
+      end(queue.charAt(0) == Protocol.LOCK ? Phase.UNLOCKED : Phase.LOST);
+      return wasHeld ? released.copy() : CompletableFuture.completedFuture(null);
+    }
+  }
+
+  /** Ends the hold, and tells the holder. */
+  void lose() {
+    synchronized (lock) {
+      end(Phase.LOST);
+    }
+  }
+
+  private void end(Phase next) {
+    if (phase == Phase.HELD) {
+      phase = next;
+      if (worker != null && !Thread.currentThread().equals(worker)) {
+        worker.interrupt();
+      }
+      if (next == Phase.LOST && !listeners.isEmpty()) {
+        areListenersRunning = true;
+        environment.callBack(this::callListeners);
+      }
+    }
+    handOverIfQuiet();
+  }
+
+  private void handOverIfQuiet() {
+    if (phase != Phase.HELD && worker == null && !areListenersRunning && !isHandedOver) {
+      isHandedOver = true;
+      environment.execute(handOver);
+    }
+  }
+
+  /** The list does not change after the end. */
+  private void callListeners() {
+    listeners.forEach(listener -> call(hold -> listener.run()));
+    synchronized (lock) {
+      areListenersRunning = false;
+      handOverIfQuiet();
+    }
+  }
+
+  /**
+   * Runs the task of a leader on this thread, unless the term is over. Returns false if it throws.
+   */
+  boolean lead(Candidacy.Task task) {
+    synchronized (lock) {
+      if (!isHeld()) {
+        return true;
+      }
+      worker = Thread.currentThread();
+    }
+    boolean hasReturned = call(task);
+    synchronized (lock) {
+      worker = null;
+      handOverIfQuiet();
+    }
+    return hasReturned;
+  }
+
+  private boolean call(Candidacy.Task callback) {
+    CALLING.set(this);
+    try {
+      callback.lead(this);
+      return true;
+    } catch (Exception | Error failure) {
+      if (!(failure instanceof InterruptedException) || isHeld()) {
+        log.error("A callback of {} has failed.", this, failure);
+      }
+      return false;
+    } finally {
+      CALLING.remove();
+    }
+  }
+
+  static boolean isInCallback() {
+    return CALLING.get() != null;
+  }
+
+  @Override
+  public String toString() {
+    String kind = queue.charAt(0) == Protocol.LOCK ? "the lock " : "the leadership of ";
+    return kind + name() + " with token " + token;
+  }
+}

@@ -1,0 +1,271 @@
+package io.github.skywalker.coordination;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.coordination.Protocol.Owner;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The lease of this process, from its start to its close. Thread: the loop. */
+final class Session {
+  private static final Logger log = LoggerFactory.getLogger(Session.class);
+
+  private static final int RENEWALS_PER_LEASE = 5;
+
+  /**
+   * The part of a lease on which its holder relies. If its clock is slower than that of a replica
+   * by a fifth, which is the library's default bound, a tenth of the lease is left for callbacks.
+   */
+  private static final int RELIED_PERCENT = 75;
+
+  private static final long START_NANOS = SECONDS.toNanos(10);
+
+  private enum Phase {
+    /** Calls wait, so that none sees a lease that has ended while no process was running. */
+    STARTING,
+    OPEN,
+    CLOSED
+  }
+
+  final Link link;
+  final Environment environment;
+  final Owner owner;
+  final Claims claims;
+  final long leaseNanos;
+  final long retryNanos;
+  final Set<Watch> watches = new LinkedHashSet<>();
+  final List<Runnable> newLeaseListeners = new ArrayList<>();
+  final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  private final long tokensAbove;
+  private final Repetition renewals;
+  private final Sweeper sweeper;
+  private final Map<Runnable, Environment.Timer> waitingCalls = new LinkedHashMap<>();
+  private Phase phase = Phase.STARTING;
+  private Environment.Timer lossTimer = () -> {};
+
+  /** The first stamp of the lease in the group; 0 before the first renewal. */
+  private long firstStamp;
+
+  /** The last failure since the last renewal; empty if there was none. Thread: any. */
+  private volatile String problem = "";
+
+  /** No replica takes the lease for over before this moment. Thread: any. */
+  private volatile long validUntil;
+
+  Session(Link link, String process, CoordinationOptions options) {
+    this.link = link;
+    this.environment = link.environment();
+    this.owner = new Owner(environment.randomId() | 1, options.lease().toMillis(), process);
+    this.leaseNanos = MILLISECONDS.toNanos(owner.millis());
+    this.retryNanos = Math.min(leaseNanos / 20, MILLISECONDS.toNanos(200));
+    this.tokensAbove = options.tokensAbove();
+    this.validUntil = environment.nanos();
+    this.renewals = new Repetition(environment, this::renew);
+    this.claims = new Claims(link, owner, this::isValid, renewals::soon);
+    this.sweeper = new Sweeper(link, retryNanos, this::open, this::failed);
+  }
+
+  static NodeException closedException() {
+    return new NodeException(Status.UNAVAILABLE, "The Coordination is closed");
+  }
+
+  /** Thread: any. */
+  private boolean isValid() {
+    return environment.nanos() - validUntil < 0;
+  }
+
+  boolean isClosed() {
+    return phase == Phase.CLOSED;
+  }
+
+  /** The first command waits for an answer of the group, which shows that it has the right type. */
+  void start() {
+    follow(Protocol.grantKey(owner.lease()), this::grantArrived, renewals::soon);
+    follow(new byte[] {Protocol.SUSPICION}, event -> sweeper.sweepSoon(), sweeper::sweepSoon);
+  }
+
+  private void follow(byte[] key, Consumer<ByteBuffer> onEvent, Runnable afterGap) {
+    Watch.Follower follower =
+        new Watch.Follower() {
+          @Override
+          public void changed(byte[] changed, byte[] row) {
+            onEvent.accept(ByteBuffer.wrap(row));
+          }
+
+          @Override
+          public void loaded() {
+            afterGap.run();
+          }
+        };
+    new Watch(this, key, follower, environment::execute).subscribe();
+  }
+
+  private void grantArrived(ByteBuffer event) {
+    claims.granted(event.getLong(), event.getLong());
+  }
+
+  private void renew() {
+    long sentAt = environment.nanos();
+    long mark = claims.mark();
+    Bytes command = owner.writeTo(new Bytes().tag(Protocol.RENEW));
+    link.then(
+        link.propose(
+            command.number(Math.max(tokensAbove, claims.highestToken())),
+            ProposeOptions.DEFAULT.withTimeout(Duration.ofMillis(owner.millis()))),
+        output -> renewed(output, sentAt, mark),
+        failure -> {
+          failed(failure);
+          renewals.failed(retryNanos);
+        });
+  }
+
+  private void renewed(ByteBuffer output, long sentAt, long mark) {
+    if (isClosed()) {
+      return;
+    }
+    long stamp = output.getLong();
+    boolean hasSuspects = Bytes.flag(output);
+    Map<Long, Long> inGroup = new TreeMap<>();
+    while (output.hasRemaining()) {
+      inGroup.put(output.getLong(), output.getLong());
+    }
+    claims.loseUnconfirmed(inGroup, mark);
+    validUntil = sentAt + leaseNanos / 100 * RELIED_PERCENT;
+    lossTimer.cancel();
+    lossTimer = environment.schedule(validUntil - environment.nanos(), this::lapse);
+    claims.reconcile(inGroup, mark);
+
+    problem = "";
+    if (firstStamp != 0 && firstStamp != stamp) {
+      log.warn("The lease of {} had ended, with its keys. It has a new one.", owner.process());
+      newLeaseListeners.forEach(environment::callBack);
+    }
+    firstStamp = stamp;
+    if (hasSuspects) {
+      sweeper.sweepSoon();
+    } else {
+      open();
+    }
+    renewals.succeeded(sentAt + leaseNanos / RENEWALS_PER_LEASE - environment.nanos());
+  }
+
+  private void lapse() {
+    log.warn("{} has not renewed its lease in time, and holds nothing.", owner.process());
+    claims.loseAll();
+  }
+
+  void failed(Throwable failure) {
+    String text = String.valueOf(failure.getMessage());
+    if (failure instanceof FeedException end && end.reason() == FeedException.Reason.CLOSED) {
+      close();
+    } else if (!isClosed()) {
+      if (problem.isEmpty()) {
+        log.warn("The coordination cannot use the group {}: {}", link.group().name(), text);
+      }
+      problem = text;
+    }
+  }
+
+  /** Returns the end of a message about a call that has timed out. Thread: any. */
+  String explanation() {
+    String last = problem;
+    return last.isEmpty() ? "" : ". The group " + link.group().name() + " is not usable: " + last;
+  }
+
+  private void open() {
+    if (phase == Phase.STARTING && firstStamp != 0) {
+      phase = Phase.OPEN;
+      claims.start();
+      runWaitingCalls();
+    }
+  }
+
+  private void runWaitingCalls() {
+    waitingCalls.values().forEach(Environment.Timer::cancel);
+    List.copyOf(waitingCalls.keySet()).forEach(Runnable::run);
+    waitingCalls.clear();
+  }
+
+  /**
+   * Makes a call for the application, in the order of these calls, after the start. Thread: any.
+   */
+  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Runnable task = () -> link.deliver(phase == Phase.OPEN ? call.get() : refusal(), result);
+    environment.execute(
+        () -> {
+          if (phase == Phase.STARTING) {
+            waitingCalls.put(task, environment.schedule(START_NANOS, () -> giveUp(task)));
+          } else {
+            task.run();
+          }
+        });
+    return result;
+  }
+
+  private void giveUp(Runnable task) {
+    waitingCalls.remove(task);
+    task.run();
+  }
+
+  private <T> CompletableFuture<T> refusal() {
+    String late = "The coordination has not started within 10 s" + explanation();
+    return CompletableFuture.failedFuture(
+        isClosed() ? closedException() : new NodeException(Status.UNAVAILABLE, late));
+  }
+
+  /** Stops the renewals, so that a callback that hangs delays the successors by at most a lease. */
+  void close() {
+    if (isClosed()) {
+      return;
+    }
+    phase = Phase.CLOSED;
+    renewals.stop();
+    sweeper.stop();
+    lossTimer.cancel();
+    runWaitingCalls();
+    watches.forEach(Watch::close);
+    Environment.Timer limit = environment.schedule(leaseNanos, this::finish);
+    Runnable done =
+        () -> {
+          limit.cancel();
+          finish();
+        };
+    link.then(
+        claims.close().thenCompose(none -> endLease()),
+        none -> done.run(),
+        failure -> {
+          log.info("The lease of {} ends by itself: {}", owner.process(), failure.getMessage());
+          done.run();
+        });
+  }
+
+  private CompletableFuture<?> endLease() {
+    return renewals.hasBegun()
+        ? link.propose(
+            new Bytes().tag(Protocol.END_LEASE).number(owner.lease()).number(Protocol.ANY))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private void finish() {
+    environment.callBack(() -> closed.complete(null));
+  }
+}

@@ -1,0 +1,165 @@
+package io.github.skywalker.coordination;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.client.Client;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.Wait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The calls that block, and callbacks that block, with real nodes and a real client. */
+@Tag("extended")
+@Tag("real-time")
+class ThreadsTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private static ManagedCluster cluster;
+  private static Client client;
+
+  @BeforeAll
+  static void startCluster(@TempDir Path directory) throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    cluster.managedOptions =
+        options ->
+            options
+                .groupType(Coordination.TYPE, Coordination.groupType())
+                .clientsMaySubscribe(true);
+    cluster.startFirst(3).node(0).group("jobs").create(Coordination.TYPE, 3).join();
+    client = Client.connect(cluster.address(0));
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    client.close();
+    cluster.close();
+  }
+
+  private static Coordination open(String name) {
+    return Coordination.open(
+        client.group("jobs"), name, CoordinationOptions.DEFAULT.withLease(MINUTE));
+  }
+
+  private static void awaitWaiting(String name, int count) {
+    Wait.slowly(30, "the waits for " + name)
+        .until(
+            () -> Coordination.holders(client.group("jobs")).join(),
+            all -> all.stream().anyMatch(h -> h.name().equals(name) && h.waiting() == count));
+  }
+
+  @Test
+  void aCloseInterruptsTheTaskAndHandsOverOnlyWhenItHasReturned() throws Exception {
+    List<String> steps = new CopyOnWriteArrayList<>();
+    CountDownLatch mayReturn = new CountDownLatch(1);
+    try (Coordination a = open("a");
+        Coordination b = open("b")) {
+      a.campaign(
+          "job",
+          leadership -> {
+            leadership.onLoss(() -> steps.add("a stops"));
+            steps.add("a leads");
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            steps.add("a stops");
+            mayReturn.await();
+            steps.add("a returns");
+          });
+      Wait.seconds(30).until(() -> steps.size() == 1);
+      b.campaign("job", leadership -> steps.add("b leads"));
+      awaitWaiting("job", 1);
+
+      CompletableFuture<Void> closed = a.closeAsync();
+      Wait.seconds(30).until(() -> steps.size() == 3);
+      b.map().put("after each earlier command of the client", "").join();
+      assertEquals("a", b.leader("job").join().orElseThrow().process());
+      assertFalse(closed.isDone());
+      mayReturn.countDown();
+      Wait.seconds(30).until(() -> steps.size() == 5);
+      assertEquals(List.of("a leads", "a stops", "a stops", "a returns", "b leads"), steps);
+    }
+  }
+
+  @Test
+  void aTaskMayWaitForFuturesAndCloseItsOwnCoordination() throws Exception {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    Coordination a = open("a");
+    a.campaign(
+        "once",
+        leadership -> {
+          String read =
+              a.map()
+                  .put("key", "value")
+                  .thenApply(version -> a.map().get("key").join().orElseThrow().value())
+                  .join();
+          a.close();
+          result.complete(read);
+        });
+    assertEquals("value", result.get(30, SECONDS));
+    a.closeAsync().get(30, SECONDS);
+  }
+
+  @Test
+  void aWaitThatIsInterruptedOrTimesOutHoldsNothing() throws Exception {
+    try (Coordination a = open("a")) {
+      Hold first = a.lock("busy", MINUTE);
+      FutureTask<Hold> wait = new FutureTask<>(() -> a.lock("busy", MINUTE));
+      Thread thread = new Thread(wait);
+      thread.start();
+      awaitWaiting("busy", 1);
+      thread.interrupt();
+      assertInstanceOf(
+          InterruptedException.class, assertThrows(ExecutionException.class, wait::get).getCause());
+      assertThrows(TimeoutException.class, () -> a.lock("busy", Duration.ofMillis(20)));
+      assertEquals(Optional.empty(), a.tryLock("busy"));
+      first.close();
+      assertTrue(a.tryLock("busy").isPresent());
+    }
+  }
+
+  @Test
+  void threadsOfNodesAndClientsExcludeEachOther() throws Exception {
+    List<Long> tokens = new ArrayList<>(); // Only the lock guards it.
+    List<FutureTask<Void>> workers = new ArrayList<>();
+    try (Coordination onClient = open("client");
+        Coordination onNode = Coordination.open(cluster.node(1).group("jobs"), "node")) {
+      for (Coordination each : List.of(onClient, onClient, onNode, onNode)) {
+        FutureTask<Void> worker =
+            new FutureTask<>(
+                () -> {
+                  for (int i = 0; i < 50; i++) {
+                    try (Hold hold = each.lock("counter", MINUTE)) {
+                      tokens.add(hold.token());
+                    }
+                  }
+                  return null;
+                });
+        workers.add(worker);
+        new Thread(worker).start();
+      }
+      for (FutureTask<Void> worker : workers) {
+        worker.get();
+      }
+    }
+    assertEquals(200, tokens.size());
+    assertEquals(tokens.stream().distinct().sorted().toList(), tokens);
+  }
+}
