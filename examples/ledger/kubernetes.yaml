@@ -52,6 +52,7 @@ spec:
             - --address=$(POD).ledger.$(NAMESPACE).svc:7501
             - --zone=$(ZONE)
             - --join=ledger-0.ledger.$(NAMESPACE).svc:7501,ledger-1.ledger.$(NAMESPACE).svc:7501,ledger-2.ledger.$(NAMESPACE).svc:7501
+            - --join-only
             - --data=/data/node
             - --admin-port=0.0.0.0:9001
             - --admin-token-file=/etc/ledger/token

@@ -93,15 +93,15 @@ final class ManagedFaultsTest {
   }
 
   @Test
-  void aGroupIsDeletedWhileItsOnlyNodeIsStopped() throws IOException {
+  void aGroupIsDeletedWhileItsOnlyNodeIsStoppedAndDrained() throws IOException {
     int group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, 1).join();
     append(cluster.node(0), group, "old");
     int holder = holderOf("a");
+    int id = cluster.id(holder);
     cluster.stop(holder);
     Catalog catalog = cluster.catalog((holder + 1) % 3);
-    // The call is refused until the node has tried to connect again.
-    Wait.seconds(30)
-        .until(() -> catalog.deleteGroup("a").handle((done, failure) -> failure == null).join());
+    catalog.drain(id).join();
+    catalog.deleteGroup("a").join();
 
     assertNotEquals(Status.OK, cluster.start(holder).propose(group, bytes("late")).join().status());
   }

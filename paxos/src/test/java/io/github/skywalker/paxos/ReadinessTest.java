@@ -198,7 +198,7 @@ final class ReadinessTest {
   }
 
   @Test
-  void aReleaseThatCannotOpenItsGroupsIsUnreadyUntilNoNodeCan() throws Exception {
+  void aReleaseThatCannotOpenItsGroupsIsUnreadyAlsoIfNoNodeCan() throws Exception {
     found(3, CORRECTED);
     int group = createGroup("a", 3);
     CompletableFuture<Void> first = deployInVain(0, CANNOT_OPEN, "wrong path");
@@ -209,7 +209,7 @@ final class ReadinessTest {
 
     restart(2, CANNOT_OPEN);
     for (int place = 0; place < 3; place++) {
-      awaitBroken(place, group);
+      assertFalse(await(place, health -> health.brokenGroups().contains(group)).isReady());
     }
   }
 

@@ -13,6 +13,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -208,6 +209,39 @@ final class WitnessTest {
 
     cluster.node(WITNESS).control().local().resumeLogCleaner(0).join();
     Wait.seconds(60).until(() -> report(WITNESS).chosenUpTo() >= stoppedAt + 20);
+  }
+
+  @Test
+  void aStopIsNotSafeWhileTheWitnessLacksAFewValues() throws Exception {
+    startAll();
+    write(1, 1);
+    awaitSafeStop();
+    cluster.world(WITNESS).drops = message -> message.getSerializedSize() > PADDING.length();
+    write(1, 3);
+    StopCheck check = cluster.node(1).control().checkStop(1).join();
+    assertTrue(check.toString().contains("node 3 has not caught up"), check::toString);
+
+    cluster.world(WITNESS).drops = message -> false;
+    awaitSafeStop();
+  }
+
+  private void awaitSafeStop() {
+    Wait.slowly(30, "a safe stop")
+        .until(() -> cluster.node(1).control().checkStop(1).join(), StopCheck::isSafe);
+  }
+
+  @Test
+  void afterAnOrderlyStopAFullNodeKnowsItsLastValuesToBeChosen() throws Exception {
+    startAll();
+    cluster.stop(WITNESS);
+    write(1, 3);
+    cluster.catchUp(2);
+    long last = report(2).chosenUpTo();
+    cluster.world(1).drops = message -> true; // So that no hand-over adds a record.
+    cluster.stop(2);
+    cluster.stop(1);
+    cluster.start(2);
+    Wait.seconds(30).until(() -> report(2).chosenUpTo() >= last);
   }
 
   private void awaitWarning(String text) {

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.backup;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LogAlignment {
   private static final Logger log = LoggerFactory.getLogger(LogAlignment.class);
+
+  /** The most rounds, if other groups end in each of them. */
+  private static final int MAX_ROUNDS = 30;
 
   private final GroupCopier copier;
   private final ManagedCopy backup;
@@ -63,12 +68,15 @@ final class LogAlignment {
   }
 
   private void align() throws IOException {
+    Multiset<Integer> failedRounds = HashMultiset.create();
     for (int round = 1; ; round++) {
       backup.copyCatalog();
       LogCut cut = new LogCut(backup.catalog());
       readAll(cut);
       Map<Integer, String> obstacles = obstacles();
-      if (obstacles.isEmpty() || round == ManagedCopy.ROUNDS) {
+      failedRounds.addAll(obstacles.keySet());
+      int most = obstacles.keySet().stream().mapToInt(failedRounds::count).max().orElse(0);
+      if (obstacles.isEmpty() || most == ManagedCopy.ROUNDS || round == MAX_ROUNDS) {
         for (Map.Entry<Integer, String> each : obstacles.entrySet()) {
           backup.omit(each.getKey(), each.getValue());
         }
@@ -76,7 +84,9 @@ final class LogAlignment {
         return;
       }
       log.info("The backup reads the logs again: {}", obstacles);
-      backup.pauseAfter(round);
+      if (most > 1) { // After a first failure, the group has probably been deleted.
+        backup.pauseAfter(most);
+      }
     }
   }
 
@@ -104,7 +114,12 @@ final class LogAlignment {
     for (int ended : List.copyOf(Sets.difference(tails.keySet(), groups))) {
       Objects.requireNonNull(tails.remove(ended)).delete();
     }
-    for (int group : groups) {
+    // Young groups are the most likely ones to end, and may not have started at the first attempt.
+    for (int group : new TreeSet<>(groups).descendingSet()) {
+      attempt(group, () -> read(group, cut));
+    }
+    for (int group : List.copyOf(failures.keySet())) {
+      failures.remove(group);
       attempt(group, () -> read(group, cut));
     }
     for (int group : Sets.intersection(groups, Sets.union(partners(), backup.missing()))) {

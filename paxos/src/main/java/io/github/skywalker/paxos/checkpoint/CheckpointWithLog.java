@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -94,8 +93,7 @@ public final class CheckpointWithLog {
   public static CheckpointManifest extended(CheckpointManifest base, long upTo, Item values) {
     List<Item> files = new ArrayList<>(base.files());
     files.removeIf(CheckpointWithLog::isLog);
-    files.add(values);
-    files.sort(Comparator.comparing(Item::name));
+    files.add(values); // Last, because the list of the immutable files must stay first.
     byte[] state = describes(base) ? base.state() : marked(AFTER_CHECKPOINT, base.state());
     return new CheckpointManifest(base.group(), upTo, state, files);
   }

@@ -19,7 +19,6 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
-import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
 import java.time.Duration;
@@ -84,7 +83,8 @@ final class CatalogCalls implements Catalog {
     return toUser(
         access
             .submit(GroupCreation.command(view, name, type, replicas, 0))
-            .thenApply(CatalogResult::getGroup));
+            .thenCompose(
+                created -> endings.awaitKnownDeletions().thenApply(known -> created.getGroup())));
   }
 
   private void check(String name, String type) {

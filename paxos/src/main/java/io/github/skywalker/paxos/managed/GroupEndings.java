@@ -54,6 +54,9 @@ final class GroupEndings {
   private final Map<String, EndedGroup> unconfirmed =
       CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, EndedGroup>build().asMap();
 
+  /** The number of deletions and recoveries that all running nodes have known. */
+  private volatile long knownRemovals;
+
   GroupEndings(NodeResources resources, ClusterView view, CatalogAccess access, Surveys surveys) {
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
@@ -267,6 +270,25 @@ final class GroupEndings {
   private boolean isGivenUp(int node) {
     CatalogNode row = view.catalog().node(node);
     return row == null || row.getState() != CatalogNode.State.ACTIVE;
+  }
+
+  /**
+   * Waits until the running nodes know the deletions that this node knows. The creation of a group
+   * ends with it, since the deletion of its predecessor may not have ended yet. Rule O14.
+   */
+  CompletableFuture<Void> awaitKnownDeletions() {
+    long removals = view.catalog().additions() - view.catalog().namedGroups();
+    if (removals == knownRemovals) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return awaitEnd(new EndedGroup(-1, "", List.of(), 1), node -> true)
+        .handle(
+            (known, failure) -> {
+              if (failure == null) { // Otherwise the group exists nevertheless.
+                knownRemovals = removals;
+              }
+              return null;
+            });
   }
 
   /* The end of the former group. */

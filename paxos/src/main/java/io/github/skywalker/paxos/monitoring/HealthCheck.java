@@ -439,7 +439,10 @@ public final class HealthCheck {
               : hosted.participation() == Participation.VOTES
                   && (hosted.catchUpTo() > applied
                       || peers.overdueUpTo(hosted, now) > view.chosenUpTo());
-      if (isMissed && !view.leads()) {
+      // Heartbeats that wait behind values on a slow link tell old instances, but get no grant in
+      // time.
+      boolean isLate = node == view.masterBallot().node() && !grants.holds(node, now);
+      if ((isMissed || isLate) && !view.leads()) {
         return true;
       }
     }

@@ -8,7 +8,6 @@ import static io.github.skywalker.paxos.backup.ManagedCalls.valuesOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
@@ -23,8 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -216,13 +213,12 @@ final class ManagedRecoveryTest {
     for (int id : remainingIds) {
       cluster.catalog(lost.get(0)).drain(id).join();
     }
-    // The members of the group run, so they never confirm its end.
-    CompletableFuture<Void> deletion = cluster.catalog(lost.get(0)).deleteGroup("living");
+    cluster.catalog(lost.get(0)).deleteGroup("living").join();
     cluster.awaitLayout(lost.get(0), layout -> layout.group("living").isEmpty());
     assertEquals(2, catalog.layout().nodes().stream().filter(Layout.Host::isUp).count());
     cluster.loseDisk(lost.get(0));
     cluster.loseDisk(lost.get(1));
-    assertThrows(CompletionException.class, deletion::join);
+    assertEquals("living", valuesOf(node, "living"));
 
     Wait.seconds(30)
         .until(

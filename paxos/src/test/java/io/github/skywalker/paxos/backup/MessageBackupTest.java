@@ -322,10 +322,14 @@ final class MessageBackupTest {
   void groupsThatAreCreatedAndDeletedAllTheTimeDoNotFailABackup() throws IOException {
     start(1, "a", "b", "short-0");
     tell(node, "a", "flow b");
+    int lastLasting = catalog().findGroup("b").join();
     int[] made = {0};
     Source source = new Source();
     source.beforeLog =
         group -> {
+          if (group > lastLasting) {
+            return;
+          }
           awaitMoreReplies("a");
           create("late-" + ++made[0], 1);
           exchange(node, "late-" + made[0], "b", "from-" + made[0]);

@@ -188,7 +188,11 @@ final class OutagesRun {
       writeLarge(group);
     }
     cluster.pass(2);
-    cluster.require(!isReady(witness), "a member that lags is not ready", "%s", script.healths());
+    cluster.require(
+        !isReady(witness),
+        "a member that lags is not ready",
+        "it has %s",
+        Script.node(witness).report(group));
     cluster.await("a witness that has caught up", () -> isReady(witness));
   }
 }
