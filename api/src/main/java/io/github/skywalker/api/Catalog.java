@@ -57,10 +57,9 @@ public interface Catalog {
    * another id.
    *
    * <p>The future fails with {@link Status#UNAVAILABLE}, and nothing is changed, if a majority of
-   * the members may run but cannot be reached. If these nodes are lost for good, {@link #drain}
-   * them first: the group is then deleted, but its end is not confirmed, so the future fails with
-   * {@link Status#TIMEOUT}. After that status, the group may be deleted while members still serve
-   * it; a repetition on the same node waits for them again.
+   * the members does not answer. If these nodes do not run, {@link #drain} them first. After {@link
+   * Status#TIMEOUT}, the group may be deleted while members still serve it; a repetition on the
+   * same node waits for them again.
    */
   CompletableFuture<Void> deleteGroup(String name);
 

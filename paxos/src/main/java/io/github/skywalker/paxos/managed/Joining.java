@@ -162,7 +162,7 @@ final class Joining {
       log.info(
           "Empty nodes with these options found a cluster by themselves, so lost disks can cause a"
               + " second cluster. In production, set ManagedOptions.mayFound(false), or the option"
-              + " --join-only. A new cluster is then founded with \"skywalker init\".");
+              + " --join-only. A new cluster is then founded with the operation \"init\".");
     }
     call();
   }

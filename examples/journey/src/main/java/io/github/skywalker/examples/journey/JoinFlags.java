@@ -57,8 +57,7 @@ final class JoinFlags {
   @Option(
       names = "--join-only",
       description =
-          "with --join: never found a cluster, even with an empty directory; set it once the"
-              + " cluster exists")
+          "with --join: found a cluster only by \"journey shell init\"; use it in production")
   private boolean joinsOnly;
 
   @Option(

@@ -55,7 +55,7 @@ final class ServerCommand implements Callable<Integer> {
 
   @Option(
       names = "--join-only",
-      description = "never founds a cluster; set it once the cluster exists")
+      description = "founds a cluster only by \"skywalker init\"; use it in production")
   private boolean joinsOnly;
 
   @Option(names = "--data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")

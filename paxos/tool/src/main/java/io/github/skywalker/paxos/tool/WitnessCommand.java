@@ -85,7 +85,7 @@ final class WitnessCommand implements Callable<Integer> {
 
   @Option(
       names = "--join-only",
-      description = "with --join: never found a cluster; set it once the cluster exists")
+      description = "with --join: found a cluster only by \"skywalker init\"; use it in production")
   private boolean joinsOnly;
 
   @Option(

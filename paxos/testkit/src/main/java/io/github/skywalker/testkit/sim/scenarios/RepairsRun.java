@@ -119,23 +119,21 @@ final class RepairsRun {
     cluster.delete(NAME);
   }
 
-  /** A drain lets the deletion begin, but does not stop a member that is only cut off. */
+  /** A drain is the word of the operator that a silent member does not run. */
   private void deletionDuringDrain() {
     int group = cluster.create(NAME, 1);
     List<Host> members = members();
     List<Host> others = cluster.runningExcept(members);
     Catalog catalog = ManagedScript.catalog(cluster.anyOf(others));
-    cluster.part(members, others);
-    cluster.pass(3);
+    members.forEach(Host::kill);
+    cluster.pass(2);
     cluster.call("the drain", () -> catalog.drain(members.get(0).nodeId()));
-    requireSilence(catalog.deleteGroup(NAME).thenCompose(done -> answers(members, group)), group);
     cluster.require(
-        !cluster.succeeds("the search for the name", catalog.findGroup(NAME)),
+        cluster.succeeds("the deletion", catalog.deleteGroup(NAME)),
         "a group on a drained node can be deleted",
         "group %d is left",
         group);
-    cluster.heal();
-    cluster.call("the repeated deletion", () -> catalog.deleteGroup(NAME));
+    cluster.start(members);
     requireSilence(answers(members, group), group);
   }
 
