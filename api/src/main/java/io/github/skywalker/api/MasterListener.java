@@ -7,14 +7,18 @@ import java.util.Optional;
 public interface MasterListener {
 
   /**
-   * Called, in log order, when this node has executed a master change. The change may already be
-   * outdated: {@link Node#isMaster} tells whether this node is master now. If the machines of this
-   * node are far behind, only the newest change is reported. If {@link GroupOptions#fastFailover}
-   * delays {@code isMaster} on the new master, its listeners are called a second time when the
-   * delay ends. Thread: callback executor.
+   * Called when the master changes. It names this node only while {@link Node#isMaster} is true.
+   * When the lease of this node ends, it is called at once with an empty master, also if this node
+   * is cut off. So a job can start when the listener names its own node, and stop at any other
+   * call. A process can pause at any time, so pass the {@link Master#version} to other systems as a
+   * fencing token.
+   *
+   * <p>A new master is reported after the machines of this node have executed all earlier values.
+   * If they are far behind, only the newest one is reported. Another node may have lost its lease
+   * by then. Thread: callback executor.
    *
    * @param group the id of the group
-   * @param master the new master; empty if the previous one has resigned and has no successor yet
+   * @param master the new master; empty if this node knows none
    */
   void masterChanged(int group, Optional<Master> master);
 }

@@ -403,7 +403,7 @@ final class Proposer {
       return;
     }
     if (present.endsDelay(lease, now) && state.masterBallot().equals(ballot)) {
-      out.report(new Outcome.MasterChanged()); // The listeners have seen isMaster false.
+      out.report(new Outcome.MasterChanged()); // isMaster has been false until now.
     }
     boolean counted;
     do {

@@ -374,6 +374,7 @@ public final class GroupLoop {
       groupLog.append(ready, replica, () -> synced(ready, whenSynced));
     }
     tell(ready);
+    outcomeHandler.checkMaster(); // A lease begins and ends without an outcome.
     if (checkpoints != null) {
       checkpoints.consider();
     }

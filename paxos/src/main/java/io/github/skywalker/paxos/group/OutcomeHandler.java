@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
+import io.github.skywalker.api.MasterListener;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
@@ -21,7 +22,6 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +41,8 @@ final class OutcomeHandler implements Outcome.Handler {
 
   private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
 
+  private static final String MASTER_LISTENER = "master listener";
+
   private final int node;
 
   private final Group group;
@@ -51,7 +53,13 @@ final class OutcomeHandler implements Outcome.Handler {
   private final GroupChanges changes;
   private final @Nullable CheckpointScheduler checkpoints;
 
+  private final MasterNotices masterNotices;
+
   private GroupOptions options;
+
+  /** The master listeners of the application. */
+  private List<MasterListener> masterListeners;
+
   private boolean machinesTrusted;
 
   /** Whether this node was a member after the last change. */
@@ -75,6 +83,9 @@ final class OutcomeHandler implements Outcome.Handler {
     this.observer = context.observer();
     this.changes = changes;
     this.checkpoints = checkpoints;
+    this.masterListeners = ofApplication(options.masterListeners());
+    this.masterNotices =
+        new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
     this.isMember = options.membership().stream().anyMatch(founding -> founding.contains(node));
   }
 
@@ -172,22 +183,49 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void masterChanged(Outcome.MasterChanged outcome) {
     changes.masterChanged();
-    tellMaster();
+    tellLibraryOfMaster();
+    checkMaster();
+  }
+
+  /** Tells the application if the master has changed, or the own lease has begun or ended. */
+  void checkMaster() {
+    if (!masterListeners.isEmpty()) {
+      masterNotices.update(
+          group
+              .readOnly()
+              .ownMastership()
+              .or(() -> group.view().master().filter(other -> other.member().nodeId() != node)),
+          toApplication());
+    }
+  }
+
+  private Consumer<Optional<Master>> toApplication() {
+    List<MasterListener> listeners = masterListeners;
+    int id = options.id();
+    return master ->
+        tellAll(MASTER_LISTENER, listeners, listener -> listener.masterChanged(id, master));
   }
 
   /** Replaces the listeners by those of new machines, and tells them the present state. */
   void renewListeners(GroupOptions next) {
     options = next;
     tellMembership(group.view().membership());
-    tellMaster();
+    tellLibraryOfMaster();
+    masterListeners = ofApplication(next.masterListeners());
+    checkMaster();
+    masterNotices.repeat(toApplication());
   }
 
-  private void tellMaster() {
-    Optional<Master> master = group.view().master();
-    tell(
-        "master listener",
-        options.masterListeners(),
-        listener -> listener.masterChanged(options.id(), master));
+  private void tellLibraryOfMaster() {
+    for (MasterListener listener : options.masterListeners()) {
+      if (listener instanceof LibraryCallback) {
+        listener.masterChanged(options.id(), group.view().master());
+      }
+    }
+  }
+
+  private static <L> List<L> ofApplication(List<L> listeners) {
+    return listeners.stream().filter(each -> !(each instanceof LibraryCallback)).toList();
   }
 
   @Override
@@ -315,14 +353,8 @@ final class OutcomeHandler implements Outcome.Handler {
 
   /** Calls the listeners of one kind: those of users after all earlier values are applied. */
   private <L> void tell(String kind, List<L> listeners, Consumer<L> news) {
-    List<L> ofUsers = new ArrayList<>();
-    for (L listener : listeners) {
-      if (listener instanceof LibraryCallback) {
-        news.accept(listener);
-      } else {
-        ofUsers.add(listener);
-      }
-    }
+    listeners.stream().filter(LibraryCallback.class::isInstance).forEach(news);
+    List<L> ofUsers = ofApplication(listeners);
     applier.inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, ofUsers, news)));
   }
 

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Lease;
@@ -192,6 +193,12 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** Whether this node is master, with a live lease. */
   public boolean isMaster() {
     return view().leads() && lease.leftNanos(clock.nanos()) > 0;
+  }
+
+  /** The mastership of this node, while its lease is live. Never that of another node. */
+  public Optional<Master> ownMastership() {
+    GroupView now = view();
+    return now.leads() && lease.leftNanos(clock.nanos()) > 0 ? now.master() : Optional.empty();
   }
 
   /** Whether a checkpoint is being received, or the machines are loading one. */
