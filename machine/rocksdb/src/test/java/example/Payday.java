@@ -3,7 +3,6 @@ package example;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.paxos.PaxosNode;
@@ -21,15 +20,11 @@ class Payday {
       try (Node node =
           PaxosNode.start(NodeOptions.builder().dataDirectory(data).managed(managed).build())) {
         node.ready().get();
-        int group = node.control().catalog().createGroup("north", "bank", 1).get();
+        var north = Bank.CODECS.on(node.group("north")); // The same with client.group("north").
+        north.handle().create("bank", 1).get();
 
-        byte[] command = Bank.CODECS.command(new Transfer("bank", "ann", 100));
-        Bank.CODECS.result(node.propose(group, command).get()); // Throws after a refusal.
-        byte[] query = Bank.CODECS.query("ann");
-        byte[] answer = node.query(group, query, ReadConsistency.LINEARIZABLE).get();
-
-        engine.beginStop();
-        return Bank.CODECS.result(answer).getValue();
+        north.propose(new Transfer("bank", "ann", 100)).get(); // Throws after a refusal.
+        return north.query("ann").get().getValue();
       }
     }
   }

@@ -11,6 +11,14 @@ package io.github.skywalker.api;
  */
 public interface CloseableMachine extends StateMachine {
   /**
+   * Announces that the node waits for the present calls, snapshots and digests, in order to {@link
+   * #close} the machine. End waits that may take long, such as one for disk space. Further values
+   * may still be executed. It is called at most once, and must not block. Default: does nothing.
+   * Thread: any, also during other calls.
+   */
+  default void beforeClose() {}
+
+  /**
    * Releases the resources of the machine, and keeps its files. It is called exactly once: when the
    * replica leaves the node or is replaced, when the node closes, or when the replica cannot be
    * opened. All other calls have returned before, and all snapshots and digests are closed. {@link

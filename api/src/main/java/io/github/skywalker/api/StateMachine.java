@@ -114,7 +114,7 @@ public interface StateMachine {
    * The time at which {@link #wakeUp} must be called next, for example the earliest expiry of a
    * lease. Called after every instance from the first execution on, so it must be fast, and it may
    * depend only on the state of the machine. Default: empty. Return true in {@link #usesTime} if
-   * you override this method.
+   * you override this method; otherwise the node logs an error, and never wakes the machine.
    */
   default Optional<Instant> wakeUpTime() {
     return Optional.empty();
@@ -128,8 +128,8 @@ public interface StateMachine {
    * a second.
    *
    * <p>A machine that stores its own state stores the effects of this call together with those of
-   * the next execution, not before. After a restart, the calls since {@link #executedUpTo} come
-   * again.
+   * the next execution or in {@link #afterWakeUp}, not before. After a restart, the calls since
+   * {@link #executedUpTo} come again.
    *
    * @param time the time of the group
    * @throws Exception as {@link #execute}
@@ -142,6 +142,15 @@ public interface StateMachine {
   default void wakeUp(Instant time, Effects effects) throws Exception {
     wakeUp(time);
   }
+
+  /**
+   * Called at the end of an instance in which {@link #wakeUp} was called, after the executions of
+   * that instance, if it has any. A machine that stores its own state can now store the effects of
+   * the wake-up, with this instance as its {@link #executedUpTo}. Default: does nothing.
+   *
+   * @throws Exception as {@link #execute}
+   */
+  default void afterWakeUp(long instance) throws Exception {}
 
   /**
    * Returns options if the machine emits events, or sends or receives messages: see {@link

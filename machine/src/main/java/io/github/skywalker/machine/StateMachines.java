@@ -122,6 +122,7 @@ final class StateMachines {
     this.stopped = stopped;
     boolean interruptedBefore = Thread.currentThread().isInterrupted();
     for (StateMachine machine : machines) {
+      WakeUpCheck.report(group, machine);
       this.machines.put(machine.machineId(), machine);
       boolean replays = machine.machineId() == feed.machineId(); // Rule O2.
       this.executedUpTo.put(machine.machineId(), replays ? 0 : machine.executedUpTo());
@@ -224,9 +225,7 @@ final class StateMachines {
     }
     Instant now = Instant.ofEpochMilli(time);
     feed.begin(instance, versions, marks);
-    if (time >= wakeUpAt && time != 0) {
-      wakeUp(instance, now);
-    }
+    List<StateMachine> woken = time >= wakeUpAt && time != 0 ? wakeUp(instance, now) : List.of();
     sessions.expire(time);
     skipped.clear();
     StateMachine only = skips.isEmpty() ? onlyMachine(instance, entries, verdicts) : null;
@@ -235,6 +234,7 @@ final class StateMachines {
             ? executeAll(only, instance, now, entries)
             : executeAndRaise(instance, now, entries, verdicts, skips);
     if (!stopped.getAsBoolean()) {
+      endWakeUps(instance, woken);
       findWakeUp(instance, time);
       feed.end(instance, time, versions, used);
     }
@@ -384,8 +384,9 @@ final class StateMachines {
     return outputs;
   }
 
-  /** Calls {@link StateMachine#wakeUp} of each machine that is due. Rule T3. */
-  private void wakeUp(long instance, Instant now) throws ExecutionFailedException {
+  /** Calls {@link StateMachine#wakeUp} of each machine that is due, and returns these. Rule T3. */
+  private List<StateMachine> wakeUp(long instance, Instant now) throws ExecutionFailedException {
+    List<StateMachine> woken = new ArrayList<>();
     for (StateMachine machine : timed) {
       int id = machine.machineId();
       boolean isDone = instance <= executedUpTo.getOrDefault(id, 0L);
@@ -397,7 +398,23 @@ final class StateMachines {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
           machine.wakeUp(now, feed.effectsOf(id));
+          woken.add(machine);
         }
+      } catch (Throwable fault) {
+        throw calls.failure(id, instance, fault);
+      } finally {
+        calls.end();
+      }
+    }
+    return woken;
+  }
+
+  private void endWakeUps(long instance, List<StateMachine> woken) throws ExecutionFailedException {
+    for (int i = 0; i < woken.size(); i++) {
+      int id = woken.get(i).machineId();
+      calls.begin(id);
+      try {
+        woken.get(i).afterWakeUp(instance);
       } catch (Throwable fault) {
         throw calls.failure(id, instance, fault);
       } finally {

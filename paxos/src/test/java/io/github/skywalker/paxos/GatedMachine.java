@@ -20,6 +20,8 @@ final class GatedMachine implements CloseableMachine, QueryMachine, Checkpoint {
   /** The calls that have returned. */
   final List<String> calls = new CopyOnWriteArrayList<>();
 
+  volatile boolean releasesBeforeClose;
+
   private final CountDownLatch entered = new CountDownLatch(1);
   private final CountDownLatch gate = new CountDownLatch(1);
   private final String blocksIn;
@@ -44,6 +46,13 @@ final class GatedMachine implements CloseableMachine, QueryMachine, Checkpoint {
 
   void release() {
     gate.countDown();
+  }
+
+  @Override
+  public void beforeClose() {
+    if (releasesBeforeClose) {
+      release();
+    }
   }
 
   /** Returns the calls from the first {@code close} on. */

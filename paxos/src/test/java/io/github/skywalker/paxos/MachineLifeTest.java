@@ -123,6 +123,18 @@ class MachineLifeTest {
   }
 
   @Test
+  void aMachineCanEndItsWaitWhenTheNodeCloses() throws Exception {
+    Node node = start(List.of("execute"));
+    node.ready().get(20, TimeUnit.SECONDS);
+    block(node, 0, "execute");
+    machines.get(0).releasesBeforeClose = true;
+
+    assertTrue(node.close(Duration.ofSeconds(20)));
+
+    awaitOneClose(machines.get(0));
+  }
+
+  @Test
   void aMachineIsClosedAfterItsLastCallEvenIfTheNodeDoesNotWait() throws Exception {
     List<String> blocksIn = new ArrayList<>(CALLS);
     blocksIn.add("nothing");

@@ -30,6 +30,7 @@ public final class MachineLife {
   private final int group;
   private final List<CloseableMachine> own = new ArrayList<>();
   private final List<Integer> takenBefore = new ArrayList<>();
+  private final AtomicBoolean isAnnounced = new AtomicBoolean();
   private final AtomicBoolean isEnding = new AtomicBoolean();
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -84,9 +85,29 @@ public final class MachineLife {
     stopUse = stop;
   }
 
+  /** Calls {@link CloseableMachine#beforeClose}, once and before they are closed. */
+  synchronized void announceEnd() {
+    if (isClosing.get() || isAnnounced.getAndSet(true)) {
+      return;
+    }
+    for (CloseableMachine machine : own) {
+      try {
+        machine.beforeClose();
+      } catch (RuntimeException | Error fault) {
+        MemoryAlarm.check(fault);
+        log.error(
+            "Group {}: beforeClose of the machine {} has failed.",
+            group,
+            machine.getClass().getName(),
+            fault);
+      }
+    }
+  }
+
   /** Ends the use of the machines, and then closes them. Can be repeated. Never fails. */
   public CompletableFuture<Void> end() {
     if (isEnding.compareAndSet(false, true)) {
+      announceEnd();
       var unused = opened.thenCompose(nothing -> stopUse.get()).thenRun(this::close);
     }
     return closed;
@@ -103,8 +124,10 @@ public final class MachineLife {
 
   /** Closes the machines, the last one first. No thread may use them any more. */
   void close() {
-    if (!isClosing.compareAndSet(false, true)) {
-      return;
+    synchronized (this) { // Waits for an announcement.
+      if (!isClosing.compareAndSet(false, true)) {
+        return;
+      }
     }
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     for (CloseableMachine machine : Lists.reverse(own)) {

@@ -33,6 +33,11 @@ public final class OpenMachines {
     return List.copyOf(lives.values());
   }
 
+  /** Tells all machines that the node closes. */
+  public void announceEnd() {
+    all().forEach(MachineLife::announceEnd);
+  }
+
   /** Calls {@link MachineLife#end} for all machines. */
   public CompletableFuture<Void> endAll() {
     return CompletableFuture.allOf(

@@ -87,6 +87,7 @@ public final class NodeShutdown {
   public CompletableFuture<Void> begin() {
     feeds.close("the node was closed");
     if (nodeGroups.registry.close()) {
+      resources.machines().announceEnd();
       CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
       CompletableFuture<Void> unused =
           (managed == null ? none : managed.stop())

@@ -100,7 +100,6 @@ final class ServerCommand implements Callable<Integer> {
         InetSocketAddress.createUnresolved(own.host(), own.port()),
         page.orElse(null),
         () -> {
-          engine.beginStop();
           node.close();
           engine.close();
         });

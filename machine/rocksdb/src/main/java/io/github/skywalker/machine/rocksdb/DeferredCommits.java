@@ -34,6 +34,9 @@ final class DeferredCommits {
 
   private Age age = Age.NONE;
 
+  /** Whether the changes include a wake-up after {@link #executedUpTo}. */
+  private boolean isWoken;
+
   DeferredCommits(RocksDatabase database) {
     this.database = database;
     this.budget = database.db().budget.commits;
@@ -48,6 +51,7 @@ final class DeferredCommits {
 
   /** Ends an instance. On a full disk, deletions must reach RocksDB at once to free space. */
   void onExecuted(long instance, boolean isDiskFull) {
+    isWoken = false;
     if (isDiskFull || database.isIncomplete() || database.hasSlowPages() || !tryReserve()) {
       commit(instance);
       return;
@@ -62,9 +66,14 @@ final class DeferredCommits {
     }
   }
 
+  /** Begins an instance with a wake-up. Its changes must not be stored with an earlier instance. */
+  void onWakeUp() {
+    isWoken = true;
+  }
+
   /** Ends a query. */
   void onAnswered() {
-    if (database.hasSlowPages() && !database.isWriting()) {
+    if (!isWoken && database.hasSlowPages() && !database.isWriting()) {
       startCommit();
     }
   }
@@ -72,12 +81,14 @@ final class DeferredCommits {
   /** Drops the changes of the replaced database, and stores the instance in the new one. */
   void onRestored(RocksDatabase restored, long instance) {
     database = restored;
+    isWoken = false;
     commit(instance);
   }
 
   /** Drops the changes of a database that an empty one has replaced. */
   void onCleared(RocksDatabase empty) {
     database = empty;
+    isWoken = false;
     executedUpTo = 0;
     budget.release(endBatch());
   }
@@ -102,7 +113,10 @@ final class DeferredCommits {
 
   /** Commits all instances in the background. A later capture or snapshot includes them. */
   void startCommit() {
-    if (age != Age.NONE) {
+    if (isWoken) { // The caller has not ended the instance, so the changes belong to none.
+      database.writeIncomplete();
+      budget.release(endBatch());
+    } else if (age != Age.NONE) {
       database.commitInBackground(executedUpTo);
       long bytes = endBatch();
       database.whenWritten(() -> budget.release(bytes));
@@ -126,7 +140,7 @@ final class DeferredCommits {
             finish();
           } else if (age == Age.NEW) {
             age = Age.SEEN_BY_TIMER;
-          } else if (!database.isWriting()) {
+          } else if (!isWoken && !database.isWriting()) {
             startCommit();
           }
         });
@@ -150,7 +164,7 @@ final class DeferredCommits {
   /** Commits if the database is usable. Otherwise the changes may include half an instance. */
   void finish() {
     try {
-      if (age != Age.NONE && database.isUsable()) {
+      if (age != Age.NONE && !isWoken && database.isUsable()) {
         commit(executedUpTo);
       }
     } catch (UncheckedIOException failure) {

@@ -57,6 +57,10 @@ public final class RocksDatabase implements AutoCloseable {
 
   private long committedInstance;
   private boolean isIncomplete;
+
+  /** Whether {@link #writeEarly} was called since the last commit. */
+  private boolean hasWrittenEarly;
+
   private volatile boolean closed;
   private volatile @Nullable String broken;
 
@@ -204,6 +208,14 @@ public final class RocksDatabase implements AutoCloseable {
    * database.
    */
   public void writeEarly() {
+    hasWrittenEarly = true;
+    writeIncomplete();
+  }
+
+  /**
+   * Like {@link #writeEarly}, for small changes. They do not justify a flush at the next commit.
+   */
+  void writeIncomplete() {
     takeChanges(0).run();
   }
 
@@ -216,7 +228,8 @@ public final class RocksDatabase implements AutoCloseable {
   private Runnable takeChanges(long instance) {
     await(writing);
     Changes changes = pending;
-    boolean completes = isIncomplete && instance > 0;
+    boolean completes = hasWrittenEarly && instance > 0;
+    hasWrittenEarly &= !completes;
     unwritten = changes;
     pending = new Changes();
     committedInstance = instance;

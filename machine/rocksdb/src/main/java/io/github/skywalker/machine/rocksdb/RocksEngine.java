@@ -42,8 +42,9 @@ public final class RocksEngine implements AutoCloseable {
   }
 
   /**
-   * Calls {@link RocksDatabase#beginStop} for all databases. Call it before the node is closed.
-   * Otherwise, the node waits for digests, and for executions that wait for disk space.
+   * Calls {@link RocksDatabase#beginStop} for all databases. A {@link RocksMachine} does not need
+   * this call. Another machine needs it before the node is closed, unless it stops its database in
+   * {@link io.github.skywalker.api.CloseableMachine#beforeClose}.
    */
   public void beginStop() {
     budget.beginStop();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.MessageReply;
@@ -19,11 +20,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine whose whole state is in a {@link RocksDatabase}. A subclass has only commands and
@@ -31,13 +36,16 @@ import org.jspecify.annotations.Nullable;
  * checkpoints, computes digests, and closes the database.
  *
  * <p>A subclass may override {@link #machineId}, {@link #version}, {@link #feedOptions} and {@link
- * #usesTime}. It has no wake-ups: propose a command for work that is due. Thread: apply loop.
+ * #usesTime}. For work that is due at a time, it overrides {@link #wakeUpTime(KeyValueReader)} and
+ * {@link #wakeUp(Instant, KeyValueStore, Effects)}. Thread: apply loop.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
  * @param <R> the type of the results of both
  */
 public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMachine {
+
+  private static final Logger log = LoggerFactory.getLogger(RocksMachine.class);
 
   /** Above this size, the changes of earlier commands are written in the middle of an instance. */
   private static final long MAX_PENDING_BYTES = 16 << 20;
@@ -46,8 +54,12 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   private final Optional<Takeover> takeover;
   private final DeferredCommits commits;
 
-  /** Guarded by the lock of {@link #commits}. */
-  private RocksDatabase database;
+  private final boolean wakesUp;
+
+  /** Changed and used only with the lock of {@link #commits}, except to end its waits. */
+  private volatile RocksDatabase database;
+
+  private volatile boolean isClosing;
 
   /**
    * Creates a machine with the state that a database has.
@@ -73,9 +85,24 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   private RocksMachine(
       RocksDatabase database, Codecs<C, Q, R> codecs, Optional<Takeover> takeover) {
     this.takeover = takeover;
+    this.wakesUp = overrides("wakeUpTime", KeyValueReader.class);
+    checkState(
+        wakesUp == overrides("wakeUp", Instant.class, KeyValueStore.class, Effects.class),
+        "%s must override both wakeUpTime and wakeUp, or neither",
+        getClass().getName());
     this.database = requireNonNull(database, "database");
     this.commits = new DeferredCommits(database);
     this.typed = new Transactions(codecs);
+  }
+
+  private boolean overrides(String name, Class<?>... parameters) {
+    return Stream.<Class<?>>iterate(
+            getClass(), type -> type != RocksMachine.class, Class::getSuperclass)
+        .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+        .anyMatch(
+            method ->
+                method.getName().equals(name)
+                    && Arrays.equals(method.getParameterTypes(), parameters));
   }
 
   /**
@@ -244,7 +271,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     commits.lock.lock();
     try {
       if (executedUpTo() > 0 || database.isIncomplete()) {
-        database = database.clear();
+        use(database.clear());
         commits.onCleared(database);
       }
     } finally {
@@ -252,14 +279,88 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     }
   }
 
+  /** Default: whether the subclass overrides {@link #wakeUpTime(KeyValueReader)}. */
   @Override
-  public final Optional<Instant> wakeUpTime() {
+  public boolean usesTime() {
+    return wakesUp;
+  }
+
+  /**
+   * Returns the time of the next wake-up, like {@link StateMachine#wakeUpTime}. It is called after
+   * every instance, so read at most one row, for example the first one of an index by time.
+   */
+  protected Optional<Instant> wakeUpTime(KeyValueReader state) {
     return Optional.empty();
   }
 
   @Override
+  public final Optional<Instant> wakeUpTime() {
+    if (!wakesUp) {
+      return Optional.empty();
+    }
+    commits.lock.lock();
+    Transaction state = new Transaction(database);
+    try {
+      database.requireUsable();
+      Optional<Instant> time = wakeUpTime(state);
+      database.requireUsable(); // The subclass may have caught a failure of the disk.
+      return time;
+    } finally {
+      state.end();
+      commits.lock.unlock();
+    }
+  }
+
+  /**
+   * Does work that is due, like {@link StateMachine#wakeUp(Instant, Effects)}. The limits of a
+   * command apply, so do at most some thousand items. The rest gets further calls, with pauses that
+   * grow to a second. The changes are stored also on a full disk.
+   *
+   * @throws RefusedException drops the changes and effects of this call, and is logged
+   * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}
+   */
+  protected void wakeUp(Instant time, KeyValueStore state, Effects effects) throws Exception {}
+
+  @Override
   public final void wakeUp(Instant time) {
-    throw new UnsupportedOperationException("A RocksMachine has no wake-ups");
+    throw new UnsupportedOperationException("Call wakeUp of a RocksMachine with effects");
+  }
+
+  @Override
+  public void wakeUp(Instant time, Effects effects) throws Exception {
+    commits.lock.lock();
+    Transaction state = new Transaction(database);
+    int savepoint = effects.savepoint();
+    try {
+      database.requireUsable();
+      limitPendingChanges(database);
+      commits.onWakeUp();
+      wakeUp(time, state, effects);
+      state.apply();
+      database.requireUsable(); // The subclass may have caught a failure of the disk.
+    } catch (RefusedException refusal) {
+      effects.rollBack(savepoint);
+      log.error("{}: a wake-up has no effect: {}", database, refusal.getMessage());
+    } catch (Exception | Error failure) {
+      database.abandon(failure);
+      throw failure;
+    } finally {
+      state.end();
+      commits.lock.unlock();
+    }
+  }
+
+  @Override
+  public final void afterWakeUp(long instance) {
+    commits.lock.lock();
+    try {
+      database.requireUsable();
+      if (instance > executedUpTo()) {
+        commits.onExecuted(instance, false);
+      }
+    } finally {
+      commits.lock.unlock();
+    }
   }
 
   @Override
@@ -268,9 +369,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            return afterCommit(
-                () ->
-                    isTakingOver() ? takeover.orElseThrow().capture(database) : database.capture());
+            return afterCommit(RocksMachine.this::captureState);
           }
 
           @Override
@@ -289,12 +388,28 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         });
   }
 
+  private Checkpoint.Snapshot captureState() {
+    checkState(
+        !database.isIncomplete(),
+        "%s is in the middle of an instance. A machine that wraps this one must pass afterWakeUp"
+            + " on",
+        database);
+    return isTakingOver() ? takeover.orElseThrow().capture(database) : database.capture();
+  }
+
   private void load(Path checkpoint) throws IOException {
     if (takeover.isEmpty() || RocksDatabase.isCheckpoint(checkpoint)) {
-      database = database.restore(checkpoint);
+      use(database.restore(checkpoint));
     } else {
-      database = database.clear();
+      use(database.clear());
       takeover.get().load(checkpoint, database);
+    }
+  }
+
+  private void use(RocksDatabase next) {
+    database = next;
+    if (isClosing) {
+      next.beginStop();
     }
   }
 
@@ -324,9 +439,16 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     }
   }
 
+  /** Ends digests, and waits for disk space. */
+  @Override
+  public final void beforeClose() {
+    isClosing = true;
+    database.beginStop();
+  }
+
   @Override
   public final void close() {
-    database.beginStop(); // A commit must not wait for disk space.
+    beforeClose(); // A commit must not wait for disk space.
     commits.lock.lock();
     try {
       commits.finish();

@@ -143,7 +143,6 @@ class FullVolumeTest {
       }
       Node node = PaxosNode.start(options.build());
       running.register(node::close);
-      running.register(engine::beginStop);
       nodes.add(node);
     }
   }

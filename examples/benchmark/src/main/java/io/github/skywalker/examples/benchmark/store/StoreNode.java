@@ -84,7 +84,6 @@ final class StoreNode implements Closeable {
 
   @Override
   public void close() {
-    engine.beginStop();
     node.close();
     engine.close();
   }

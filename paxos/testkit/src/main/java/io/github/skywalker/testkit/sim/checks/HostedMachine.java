@@ -7,6 +7,7 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.WakeUpCheck;
 import io.github.skywalker.testkit.sim.world.CheckpointFiles;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
@@ -79,6 +80,7 @@ public final class HostedMachine implements QueryMachine {
     this.nodeId = host.id();
     this.node = node;
     this.machine = machine;
+    WakeUpCheck.report(group, machine); // The node sees only this wrapper.
     this.group = group;
     this.durableUpTo = durableUpTo;
     this.heldUpTo = durableUpTo;
@@ -153,6 +155,16 @@ public final class HostedMachine implements QueryMachine {
     make(
         new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of(), version),
         effects);
+  }
+
+  @Override
+  public void afterWakeUp(long instance) throws Exception {
+    try {
+      machine.afterWakeUp(instance);
+    } catch (Exception | Error thrown) {
+      failed(judge, node, "afterWakeUp", thrown);
+      throw thrown;
+    }
   }
 
   @Override

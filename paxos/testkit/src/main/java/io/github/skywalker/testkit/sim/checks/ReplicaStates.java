@@ -102,6 +102,13 @@ public final class ReplicaStates {
     return results.isEmpty() ? 0 : results.lastEntry().getValue().call().instance();
   }
 
+  /** Whether a call is the last one of an instance in which the machine was woken. */
+  boolean endsInstanceWithWakeUp(MachineCall call) {
+    return call.isWakeUp()
+        ? !results.containsKey(call.order() + 1)
+        : results.containsKey(call.order() - 1);
+  }
+
   /** Returns the digest of a machine; null if it has none. */
   public static byte @Nullable [] digestOf(StateMachine machine) throws Exception {
     Optional<StateDigest> state = machine.stateDigest();

@@ -197,6 +197,9 @@ public final class SecondRun {
     try {
       List<@Nullable Object> outputs = call.make(machine, (byte) -1, effects);
       states.called(replica, call, outputs, effects, ReplicaStates.digestOf(machine));
+      if (states.endsInstanceWithWakeUp(call)) {
+        machine.afterWakeUp(call.instance());
+      }
     } catch (Exception | Error thrown) {
       String during =
           "a call of the machine (" + hosted.text.of(call, ReplicaStates.MAX_COMMANDS) + ")";
