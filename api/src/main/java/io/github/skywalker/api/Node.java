@@ -3,6 +3,7 @@ package io.github.skywalker.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any. No method blocks, except {@link #close()} and {@link #close(Duration)}. The
  * futures that the methods return are completed on the callback executor. If a call is refused, its
- * future may already be complete. The threads of a node are daemons: they do not keep the JVM
- * alive.
+ * future may already be complete. A callback, listener or dependent action that waits for one of
+ * them would block its completion, so that wait throws an {@link IllegalStateException}. The
+ * threads of a node are daemons: they do not keep the JVM alive.
  */
 public interface Node extends AutoCloseable {
 
@@ -214,6 +216,20 @@ public interface Node extends AutoCloseable {
    * @throws NodeException if the group is not open on this node
    */
   boolean isMaster(int group);
+
+  /**
+   * Returns the {@link Master#version} of this node's own mastership, while {@link #isMaster} is
+   * true. No other node ever gets the same token in this group, and each later master gets a higher
+   * one. So a resource that refuses tokens below the highest one it has seen is safe from a former
+   * master. Do not combine {@link #isMaster} and {@link #master} instead: the master can change
+   * between the two calls.
+   *
+   * @return empty if this node is not master
+   * @throws NodeException if the group is not open on this node
+   */
+  default OptionalLong fencingToken(int group) {
+    throw new UnsupportedOperationException("This node has no fencing tokens");
+  }
 
   /**
    * Returns the state of a group on this node.

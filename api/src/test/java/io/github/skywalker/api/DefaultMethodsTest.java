@@ -72,6 +72,7 @@ final class DefaultMethodsTest {
     ClusterControl control = older(ClusterControl.class);
     Stream.<Executable>of(
             node::feeds,
+            () -> node.fencingToken(0),
             () -> node.group("a"),
             node::health,
             node::statistics,

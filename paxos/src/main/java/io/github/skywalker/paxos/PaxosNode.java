@@ -36,6 +36,7 @@ import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
+import io.github.skywalker.paxos.runtime.GuardedControl;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -62,6 +63,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -359,6 +361,21 @@ public final class PaxosNode implements Node {
   }
 
   @Override
+  public CompletableFuture<ProposeResult> propose(int group, byte[] value, ProposeOptions how) {
+    CompletableFuture<ProposeResult> result = newFuture(group);
+    propose(group, value, how, result::complete);
+    return result;
+  }
+
+  private CompletableFuture<ProposeResult> newFuture(int group) {
+    if (managed != null && managed.isRouted(group)) {
+      return managed.newFuture(group);
+    }
+    Group found = groups.get(group);
+    return found == null ? new CompletableFuture<>() : found.newFuture();
+  }
+
+  @Override
   public CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency) {
     return begin(group, consistency, null, null);
   }
@@ -440,6 +457,12 @@ public final class PaxosNode implements Node {
   }
 
   @Override
+  public OptionalLong fencingToken(int group) {
+    Optional<Master> own = groups.find(group).readOnly().ownMastership();
+    return own.isPresent() ? OptionalLong.of(own.get().version()) : OptionalLong.empty();
+  }
+
+  @Override
   public GroupReport report(int group) {
     return groups.find(group).readOnly().report();
   }
@@ -461,7 +484,7 @@ public final class PaxosNode implements Node {
 
   @Override
   public ClusterControl control() {
-    return control;
+    return GuardedControl.of(control, resources.loops().callbacks());
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

@@ -5,7 +5,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,10 +16,10 @@ import org.slf4j.LoggerFactory;
 public final class CallbackFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private static final Logger log = LoggerFactory.getLogger(CallbackFuture.class);
 
-  private final BooleanSupplier inLoop;
+  private final SerialExecutor loop;
 
-  private CallbackFuture(BooleanSupplier inLoop) {
-    this.inLoop = inLoop;
+  private CallbackFuture(SerialExecutor loop) {
+    this.loop = loop;
   }
 
   /**
@@ -29,13 +28,29 @@ public final class CallbackFuture<T extends @Nullable Object> extends Completabl
    */
   public static <T extends @Nullable Object> CompletableFuture<T> completedBy(Executor callbacks) {
     return callbacks instanceof SerialExecutor serial
-        ? new CallbackFuture<>(serial::inLoop)
+        ? new CallbackFuture<>(serial)
         : new CompletableFuture<>();
+  }
+
+  /** Like {@link #completedBy}, with the result of another future. Cancelling cancels both. */
+  public static <T extends @Nullable Object> CompletableFuture<T> following(
+      CompletableFuture<T> source, Executor callbacks) {
+    if (source.isDone() || !(callbacks instanceof SerialExecutor)) {
+      return source;
+    }
+    CompletableFuture<T> future = completedBy(callbacks);
+    var unusedResult =
+        source.handle(
+            (value, failure) ->
+                failure == null ? future.complete(value) : future.completeExceptionally(failure));
+    var unusedCancel =
+        future.handle((value, failure) -> future.isCancelled() && source.cancel(false));
+    return future;
   }
 
   @Override
   public <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
-    return new CallbackFuture<>(inLoop);
+    return new CallbackFuture<>(loop);
   }
 
   @Override
@@ -60,7 +75,7 @@ public final class CallbackFuture<T extends @Nullable Object> extends Completabl
   }
 
   private void refuseWaitInLoop() {
-    if (!isDone() && inLoop.getAsBoolean()) {
+    if (!isDone() && loop.inLoop()) {
       IllegalStateException refusal =
           new IllegalStateException(
               "A callback, listener or dependent action waits for a future of its own node or"

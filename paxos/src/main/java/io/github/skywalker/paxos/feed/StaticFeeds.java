@@ -16,8 +16,10 @@ import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +68,14 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
                     ? "only managed groups have names and types. Use the id of a static group"
                     : key + " is not open on node " + resources.nodeId()));
       }
-      return call.hasQuery()
-          ? query(group, call.build())
-          : GroupCalls.serve(group, call.build(), 0)
-              .whenCompleteAsync((answer, failure) -> {}, resources.loops().callbacks());
+      if (call.hasQuery()) {
+        return query(group, call.build());
+      }
+      Executor callbacks = resources.loops().callbacks();
+      return CallbackFuture.following(
+          GroupCalls.serve(group, call.build(), 0)
+              .whenCompleteAsync((answer, failure) -> {}, callbacks),
+          callbacks);
     };
   }
 

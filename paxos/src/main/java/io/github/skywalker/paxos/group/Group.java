@@ -37,6 +37,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
+import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.List;
@@ -431,6 +432,11 @@ public final class Group {
   /** The state of the replica after its last step. */
   public GroupView view() {
     return groupLoop.view();
+  }
+
+  /** Returns a future that a callback of this group will complete. Thread: any. */
+  public <T> CompletableFuture<T> newFuture() {
+    return CallbackFuture.completedBy(context.callbacks());
   }
 
   public ReadOnlyGroup readOnly() {

@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.MemoryAlarm;
@@ -259,7 +260,10 @@ public final class GroupReads {
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
     }
-    CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+    CompletableFuture<@Nullable Object> future =
+        isOfLibrary
+            ? new CompletableFuture<>()
+            : CallbackFuture.<@Nullable Object>completedBy(context.callbacks());
     Read read = new Read(future, function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
       new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.

@@ -21,6 +21,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
+import io.github.skywalker.util.CallbackFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,10 @@ final class CatalogCalls implements Catalog {
 
   /** Passes a result to the executor of callbacks, since users add their own code to the future. */
   private <T extends @Nullable Object> CompletableFuture<T> toUser(CompletableFuture<T> call) {
-    return call.isDone() ? call.copy() : call.whenCompleteAsync((result, failure) -> {}, callbacks);
+    return call.isDone()
+        ? call.copy()
+        : CallbackFuture.following(
+            call.whenCompleteAsync((result, failure) -> {}, callbacks), callbacks);
   }
 
   private CompletableFuture<Void> run(CatalogCommand.Builder command) {

@@ -455,6 +455,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
   }
 
+  /** Returns a future that the callback of a routed proposal will complete. */
+  public <T> CompletableFuture<T> newFuture(int group) {
+    return routers.of(group).newFuture(GroupKey.of(group));
+  }
+
   /** See {@link io.github.skywalker.api.Node#group}. */
   public GroupHandle group(String name) {
     return new RoutedGroup(name, routers.ofNames(), feeds, calls::createGroup, DEFAULT_TIMEOUT);

@@ -4,6 +4,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
 import io.github.skywalker.paxos.monitoring.HealthCheck.Kind;
+import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ public final class ReadySignal {
 
   /** Returns a future that completes when the node is ready. Thread: any. */
   public CompletableFuture<Void> await() {
-    CompletableFuture<Void> future = new CompletableFuture<>();
+    CompletableFuture<Void> future = CallbackFuture.completedBy(callbacks);
     loop.execute(
         () -> {
           waiting.add(future);

@@ -32,7 +32,9 @@ public final class CallClock {
 
   /** Returns the clock of an {@link Owner}, and that of this computer for any other object. */
   public static CallClock of(Object controlOrSource) {
-    return controlOrSource instanceof Owner owner ? owner.callClock() : SYSTEM;
+    return GuardedControl.targetOf(controlOrSource) instanceof Owner owner
+        ? owner.callClock()
+        : SYSTEM;
   }
 
   /** Returns the loop that runs the timers. */

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.runtime;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -322,7 +321,7 @@ public final class Loops implements AutoCloseable {
 
   /** Returns an executor that runs the callbacks and listeners of one group in order. */
   public Executor callbacksOfGroup() {
-    return callbacks == callbackLoop ? callbacks : MoreExecutors.newSequentialExecutor(callbacks);
+    return callbacks == callbackLoop ? callbacks : new GroupCallbacks(callbacks);
   }
 
   /** Returns a future that completes when all present tasks of the group loops have run. */

@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Passes the calls of an interface of the API on, and makes each returned future an {@link
@@ -25,10 +26,17 @@ record AwaitableCalls(Object target, Timeline timeline) implements InvocationHan
    */
   Object proxy() {
     Class<?>[] interfaces =
-        TypeToken.of(target.getClass()).getTypes().rawTypes().stream()
-            .filter(type -> isOfApi(type) || type == CallClock.Owner.class)
+        Stream.concat(
+                TypeToken.of(target.getClass()).getTypes().rawTypes().stream()
+                    .filter(AwaitableCalls::isOfApi),
+                Stream.of(CallClock.Owner.class))
             .toArray(Class<?>[]::new);
     return Proxy.newProxyInstance(Node.class.getClassLoader(), interfaces, this);
+  }
+
+  private static boolean isAwaitable(Object object) {
+    return Proxy.isProxyClass(object.getClass())
+        && Proxy.getInvocationHandler(object) instanceof AwaitableCalls;
   }
 
   private static boolean isOfApi(Class<?> type) {
@@ -41,18 +49,17 @@ record AwaitableCalls(Object target, Timeline timeline) implements InvocationHan
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("equals")) {
       Object other = arguments[0];
-      return other != null
-          && Proxy.isProxyClass(other.getClass())
-          && target.equals(of(other).target);
+      return other != null && isAwaitable(other) && target.equals(of(other).target);
+    }
+    if (method.getDeclaringClass() == CallClock.Owner.class) {
+      return CallClock.of(target);
     }
 
     Object result = call(proxy, method, arguments);
     if (result instanceof CompletableFuture<?> future) {
       return AwaitableFuture.of(future, timeline);
     }
-    return result != null
-            && isOfApi(method.getReturnType())
-            && !Proxy.isProxyClass(result.getClass())
+    return result != null && isOfApi(method.getReturnType()) && !isAwaitable(result)
         ? new AwaitableCalls(result, timeline).proxy()
         : result;
   }
