@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The liveness phase at the end of a run. It picks a core of nodes that holds a majority of each
@@ -92,7 +93,7 @@ final class LivenessPhase {
    *
    * @param precondition must be reached without faults, before the last operations
    */
-  void run(Goal precondition) {
+  void run(Goal precondition, Consumer<List<Host>> checkOfCore) {
     pickCore();
     if (core.isEmpty()) {
       figures.count("runs that no majority survived");
@@ -105,6 +106,9 @@ final class LivenessPhase {
     if (!judge.hasFailed()) {
       fabric.idleGroups().watch(this::isIdle);
       await(LIMIT_FACTOR * swarm.longestNanos(), this::missingSilence);
+    }
+    if (!judge.hasFailed()) {
+      checkOfCore.accept(List.copyOf(core));
     }
     if (!judge.hasFailed()) {
       close();

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Ends a run with one more outage: a node is cut off, or a link is cut. If a majority of each group
- * is still connected and holds the state, some full node must be ready, and serve all its groups. A
- * node that cannot serve a group must not be ready.
+ * Checks the readiness of the nodes during an outage. If a majority of each group is connected and
+ * holds the state, some full node must be ready, and serve all its groups. A node that cannot serve
+ * a group must not be ready.
  */
 @NullMarked
 final class ServiceCheck {
@@ -33,8 +33,11 @@ final class ServiceCheck {
     this.running = script.hosts.stream().filter(Host::isUp).toList();
   }
 
-  /** Does nothing if the run has ended with another outage. */
-  void play(SplittableRandom random) {
+  /**
+   * Cuts a node off, or cuts one link, and checks the others. Does nothing if the run has ended
+   * with an outage.
+   */
+  void addOutage(SplittableRandom random) {
     if (running.size() < 3 || !running.stream().allMatch(this::isWhole)) {
       return;
     }
@@ -46,18 +49,27 @@ final class ServiceCheck {
       links.cut(victim.id(), other.id());
       links.cut(other.id(), victim.id());
     }
-    if (!others.stream().allMatch(host -> memberships(host).allMatch(this::hasMajority))) {
-      return;
+    if (others.stream().allMatch(host -> memberships(host).allMatch(this::hasMajority))) {
+      script.pass(2 * script.swarm.leaseNanos);
+      checkReadiness(running);
+      running.stream().filter(this::isReadyFullNode).forEach(this::expectService);
     }
+  }
+
+  /** Checks an outage that has lasted for some time, and in which some hosts can serve. */
+  void checkReadiness(List<Host> connected) {
     script.fabric.figures().count("checks of the service in an outage");
-    script.pass(2 * script.swarm.leaseNanos);
-    if (isCutOff
-        && isReady(victim)
-        && memberships(victim).anyMatch(members -> needsOthers(victim, members))) {
-      script.fabric.judge().fail(TELLS, "host %d is cut off; %s", victim.id(), script.healths());
+    script.await(() -> connected.stream().anyMatch(this::isReadyFullNode) ? null : SERVES);
+    for (Host host : running) {
+      script.await(
+          () ->
+              host.isOpen()
+                      && !host.isPaused()
+                      && isReady(host)
+                      && memberships(host).anyMatch(members -> isCutOff(host, members))
+                  ? TELLS + ": host " + host.id()
+                  : null);
     }
-    script.await(() -> running.stream().anyMatch(this::isReadyFullNode) ? null : SERVES);
-    running.stream().filter(this::isReadyFullNode).forEach(this::expectService);
   }
 
   private boolean isWhole(Host host) {
@@ -85,8 +97,14 @@ final class ServiceCheck {
     return ownGroups(host).map(GroupReport::membership);
   }
 
-  private static boolean needsOthers(Host host, Membership members) {
-    return members.contains(host.nodeId()) && members.majority() > 1;
+  private boolean isCutOff(Host host, Membership members) {
+    return members.majority() > 1
+        && running.stream()
+            .allMatch(
+                other ->
+                    other == host
+                        || !members.contains(other.nodeId())
+                        || links.isCut(host.id(), other.id()));
   }
 
   private boolean hasMajority(Membership members) {

@@ -277,7 +277,7 @@ public final class SimulatedRun {
       default -> playRandomly();
     }
     if (hosted == null && !judge.hasFailed()) {
-      new ServiceCheck(script).play(draws.of("last outage"));
+      new ServiceCheck(script).addOutage(draws.of("last outage"));
     }
     figures.count("seeds");
     figures.count("seeds with " + swarm.founders + " founders");
@@ -320,7 +320,9 @@ public final class SimulatedRun {
               figures,
               trace,
               this::step)
-          .run(() -> deployment == null ? null : deployment.missing());
+          .run(
+              () -> deployment == null ? null : deployment.missing(),
+              core -> new ServiceCheck(script).checkReadiness(core));
     }
   }
 
