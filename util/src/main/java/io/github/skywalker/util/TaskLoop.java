@@ -1,6 +1,5 @@
 package io.github.skywalker.util;
 
-
 /**
  * Runs tasks one after the other, in the order in which they were added. No lock is needed for
  * state that only the tasks of one loop use.
