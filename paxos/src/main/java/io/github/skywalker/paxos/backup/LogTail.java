@@ -139,11 +139,11 @@ final class LogTail {
   }
 
   private void noteSteps(Value value, @Nullable LogCut cut) {
-    StepCause last = null;
+    StepCause last = StepCause.getDefaultInstance();
     for (Entry entry : value.entries()) {
       FeedStep step = entry.machine() == Entry.FEED ? FeedEntries.stepOf(entry) : null;
       // The steps of one delivery have one cause.
-      if (step != null && !(step.hasCause() && step.getCause().equals(last))) {
+      if (step != null && !(step.getCause().getInstance() > 0 && step.getCause().equals(last))) {
         last = step.getCause();
         notePartner(step);
         if (cut != null) {
