@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointRequests;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.copy.SurvivingNode;
+import io.github.skywalker.paxos.copy.Vote;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;
