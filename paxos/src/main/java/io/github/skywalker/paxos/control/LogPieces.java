@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.control;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.feed.FeedState;
