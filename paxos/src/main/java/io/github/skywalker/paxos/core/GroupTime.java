@@ -128,7 +128,8 @@ final class GroupTime {
     if (time > last || lastAt == Grants.NEVER) {
       // Only whole milliseconds have passed for the group. The rest counts for the next value.
       long passed = lastAt == Grants.NEVER ? 0 : (time - last) * NANOS_PER_MILLI;
-      lastAt = passed > 0 && now - lastAt - passed < NANOS_PER_MILLI ? lastAt + passed : now;
+      long rest = now - lastAt - passed; // Negative after a step forward of the clocks.
+      lastAt = passed > 0 && rest >= 0 && rest < NANOS_PER_MILLI ? lastAt + passed : now;
       last = time;
     }
     lastInstance = instance;

@@ -71,6 +71,19 @@ final class GroupTimeCoreTest {
   }
 
   @Test
+  void theTimeContinuesWhenAllClocksStepForwardAndBack() {
+    hear(2, 0);
+    give();
+    ahead = 30_000;
+    hear(2, ahead);
+    long stepped = give();
+    ahead = 0;
+    hear(2, ahead);
+    pass(1_000);
+    assertEquals(stepped + 500, give());
+  }
+
+  @Test
   void aWrongClockContinuesFromTheLastTime() {
     hear(2, 0);
     hear(3, 0);
