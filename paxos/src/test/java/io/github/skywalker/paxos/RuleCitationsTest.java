@@ -98,7 +98,15 @@ class RuleCitationsTest {
   private static List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
     for (String module :
-        List.of("api", "util", "storage", "machine", "network", "paxos", "paxos/testkit")) {
+        List.of(
+            "api",
+            "api/coordination",
+            "util",
+            "storage",
+            "machine",
+            "network",
+            "paxos",
+            "paxos/testkit")) {
       files.addAll(filesIn(module + "/src", ".java"));
     }
     files.addAll(filesIn("paxos/testkit/src/test/resources/mutants", ".txt"));

@@ -28,7 +28,7 @@ public final class Candidacy implements AutoCloseable {
     void lead(Hold leadership) throws Exception;
   }
 
-  private final Session session;
+  private final ProcessSession session;
   private final String queue;
   private final Task task;
   private volatile @Nullable Hold leadership;
@@ -37,7 +37,7 @@ public final class Candidacy implements AutoCloseable {
   /** Thread: the loop. */
   private @Nullable Term term;
 
-  Candidacy(Session session, String queue, Task task) {
+  Candidacy(ProcessSession session, String queue, Task task) {
     this.session = session;
     this.queue = queue;
     this.task = task;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The locks and leaderships that this process holds or awaits. Thread: the loop. */
+/** The locks and leaderships that this process holds or awaits. Rule Y4. Thread: the loop. */
 final class Claims {
 
   /**
@@ -46,7 +46,7 @@ final class Claims {
     void handedOver() {}
   }
 
-  private final Link link;
+  private final GroupLink link;
   private final Owner owner;
   private final BooleanSupplier isLeaseValid;
   private final Runnable renewSoon;
@@ -61,7 +61,7 @@ final class Claims {
   private boolean isStarted;
   private boolean isClosing;
 
-  Claims(Link link, Owner owner, BooleanSupplier isLeaseValid, Runnable renewSoon) {
+  Claims(GroupLink link, Owner owner, BooleanSupplier isLeaseValid, Runnable renewSoon) {
     this.link = link;
     this.owner = owner;
     this.isLeaseValid = isLeaseValid;
@@ -83,7 +83,7 @@ final class Claims {
 
   void add(Claim claim) {
     if (isClosing) {
-      claim.refused(Session.closedException());
+      claim.refused(ProcessSession.closedException());
     } else if (all.add(claim) && isStarted) {
       send(claim);
     }
@@ -226,7 +226,7 @@ final class Claims {
     for (Claim claim : List.copyOf(all)) {
       if (claim.hold == null) {
         withdraw(claim);
-        claim.refused(Session.closedException());
+        claim.refused(ProcessSession.closedException());
       }
     }
     loseAll();

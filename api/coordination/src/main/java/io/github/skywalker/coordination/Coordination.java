@@ -41,10 +41,10 @@ public final class Coordination implements AutoCloseable {
   /** The name under which nodes register {@link #groupType}. The admin page looks for it. */
   public static final String TYPE = "skywalker-coordination";
 
-  private final Session session;
+  private final ProcessSession session;
   private final SharedMap map;
 
-  private Coordination(Session session) {
+  private Coordination(ProcessSession session) {
     this.session = session;
     this.map = new SharedMap(session);
   }
@@ -75,7 +75,8 @@ public final class Coordination implements AutoCloseable {
    */
   public static Coordination open(GroupHandle group, String process, CoordinationOptions options) {
     Protocol.checkName("the name of a process", process);
-    Session session = new Session(new Link(group, options.environment()), process, options);
+    ProcessSession session =
+        new ProcessSession(new GroupLink(group, options.environment()), process, options);
     session.environment.execute(session::start);
     return new Coordination(session);
   }
@@ -86,7 +87,7 @@ public final class Coordination implements AutoCloseable {
    */
   public static CompletableFuture<List<Holder>> holders(GroupHandle group) {
     byte[] question = {Protocol.HOLDERS};
-    return group.query(question).thenApply(answer -> Holder.readAll(Link.open(answer)));
+    return group.query(question).thenApply(answer -> Holder.readAll(GroupLink.open(answer)));
   }
 
   /**
@@ -132,7 +133,8 @@ public final class Coordination implements AutoCloseable {
   public Watch watchLeader(String election, Consumer<Optional<Leader>> listener) {
     byte[] key = Protocol.leaderKey(queueOf(election));
     List<String> required = List.of(SharedMap.nameOf(key));
-    return map.follow(key, new Changes(required, (name, row) -> listener.accept(leaderOf(row))));
+    return map.follow(
+        key, new Differences(required, (name, row) -> listener.accept(leaderOf(row))));
   }
 
   /**

@@ -12,7 +12,7 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StreamCheckpoint;
-import io.github.skywalker.coordination.Leases.Lease;
+import io.github.skywalker.coordination.LeaseTable.Lease;
 import io.github.skywalker.coordination.Protocol.Owner;
 import io.github.skywalker.coordination.Queues.Place;
 import io.github.skywalker.coordination.Rows.Row;
@@ -40,7 +40,7 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
       Optional.of(FeedOptions.DEFAULT.withKeptBytes(16 << 20));
 
   private final LongSupplier nanos;
-  private Leases leases;
+  private LeaseTable leases;
   private Rows rows = new Rows();
   private Queues queues;
 
@@ -55,11 +55,11 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
 
   CoordinationMachine(LongSupplier nanos) {
     this.nanos = nanos;
-    this.leases = new Leases(nanos);
+    this.leases = new LeaseTable(nanos);
     this.queues = new Queues(leases, rows, this::nextNumber);
   }
 
-  /** The time lifts the number above those of a history that this group has lost. */
+  /** The time lifts the number above those of a history that this group has lost. Rule Y5. */
   private long nextNumber() {
     lastNumber = Math.max(lastNumber + 1, time * NUMBERS_PER_MILLI);
     return lastNumber;
@@ -318,7 +318,7 @@ final class CoordinationMachine implements QueryMachine, StreamCheckpoint {
     time = in.getLong();
     clock = in.getLong();
     lastNumber = in.getLong();
-    leases = new Leases(nanos);
+    leases = new LeaseTable(nanos);
     rows = new Rows();
     queues = new Queues(leases, rows, this::nextNumber);
     leases.load(in);

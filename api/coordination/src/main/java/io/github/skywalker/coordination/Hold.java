@@ -148,6 +148,7 @@ public final class Hold implements AutoCloseable {
     handOverIfQuiet();
   }
 
+  /** Rule Y3. */
   private void handOverIfQuiet() {
     if (phase != Phase.HELD && worker == null && !areListenersRunning && !isHandedOver) {
       isHandedOver = true;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LockWait<T> {
   final CompletableFuture<T> result = new CompletableFuture<>();
 
-  private final Session session;
+  private final ProcessSession session;
   private final String queue;
   private final Function<Hold, T> onGrant;
 
@@ -21,7 +21,7 @@ final class LockWait<T> {
 
   private @Nullable Attempt attempt;
 
-  LockWait(Session session, String name, Function<Hold, T> onGrant, @Nullable T onBusy) {
+  LockWait(ProcessSession session, String name, Function<Hold, T> onGrant, @Nullable T onBusy) {
     this.session = session;
     this.queue = Protocol.LOCK + Protocol.checkName("the name of a lock", name);
     this.onGrant = onGrant;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Effects;
-import io.github.skywalker.coordination.Leases.Lease;
+import io.github.skywalker.coordination.LeaseTable.Lease;
 import io.github.skywalker.coordination.Rows.Row;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -36,14 +36,14 @@ final class Queues {
     }
   }
 
-  private final Leases leases;
+  private final LeaseTable leases;
   private final Rows rows;
   private final LongSupplier tokens;
   private final TreeMap<String, LinkedHashSet<Place>> byName = new TreeMap<>();
   private final TreeMap<Long, TreeMap<Long, Place>> byLease = new TreeMap<>();
   private int count;
 
-  Queues(Leases leases, Rows rows, LongSupplier tokens) {
+  Queues(LeaseTable leases, Rows rows, LongSupplier tokens) {
     this.leases = leases;
     this.rows = rows;
     this.tokens = tokens;

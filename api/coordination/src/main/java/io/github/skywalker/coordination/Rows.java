@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated rows: the entries of the map, and the leader of each election. Each change emits
- * an event. Thread: apply loop.
+ * an event. Rule Y6. Thread: apply loop.
  */
 final class Rows {
   private static final int PAGE_BYTES = 256 << 10;

@@ -44,9 +44,9 @@ public final class SharedMap {
    */
   public record Entry(String key, String value, long version) {}
 
-  private final Session session;
+  private final ProcessSession session;
 
-  SharedMap(Session session) {
+  SharedMap(ProcessSession session) {
     this.session = session;
   }
 
@@ -156,10 +156,10 @@ public final class SharedMap {
    *     call at a time, and may block. Its exceptions are logged.
    */
   public Watch watch(String prefix, BiConsumer<String, Optional<Entry>> listener) {
-    return follow(Protocol.entryKey(prefix), new Changes(List.of(), listener));
+    return follow(Protocol.entryKey(prefix), new Differences(List.of(), listener));
   }
 
-  Watch follow(byte[] prefix, Changes changes) {
+  Watch follow(byte[] prefix, Differences changes) {
     Watch watch = new Watch(session, prefix, changes, session.environment::callBack);
     session.environment.execute(watch::subscribe);
     return watch;

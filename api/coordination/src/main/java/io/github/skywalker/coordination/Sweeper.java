@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Ends the leases of silent processes. It sends nothing while no lease is suspect. Thread: the
- * loop.
+ * Ends the leases of silent processes. It sends nothing while no lease is suspect. Rule Y1. Thread:
+ * the loop.
  */
 final class Sweeper {
-  private final Link link;
+  private final GroupLink link;
   private final Runnable onClean;
   private final Consumer<Throwable> onFailure;
   private final Repetition sweeps;
@@ -21,7 +21,7 @@ final class Sweeper {
    *
    * @param onClean called after a sweep, when no lease that it has found to be over is left
    */
-  Sweeper(Link link, long retryNanos, Runnable onClean, Consumer<Throwable> onFailure) {
+  Sweeper(GroupLink link, long retryNanos, Runnable onClean, Consumer<Throwable> onFailure) {
     this.link = link;
     this.onClean = onClean;
     this.sweeps = new Repetition(link.environment(), this::sweep);

@@ -28,7 +28,7 @@ public final class Watch implements AutoCloseable {
     void loaded();
   }
 
-  private final Session session;
+  private final ProcessSession session;
   private final byte[] prefix;
   private final Follower follower;
   private final Executor executor;
@@ -38,7 +38,7 @@ public final class Watch implements AutoCloseable {
   /** Thread: the loop. */
   private @Nullable FeedSubscription subscription;
 
-  Watch(Session session, byte[] prefix, Follower follower, Executor executor) {
+  Watch(ProcessSession session, byte[] prefix, Follower follower, Executor executor) {
     this.session = session;
     this.prefix = prefix;
     this.follower = follower;
@@ -107,7 +107,7 @@ public final class Watch implements AutoCloseable {
 
     @Override
     public Optional<byte[]> load(String group, byte[] page) {
-      Optional<byte[]> next = readPage(Link.open(page), this::changed);
+      Optional<byte[]> next = readPage(GroupLink.open(page), this::changed);
       if (next.isEmpty() && !isClosed) {
         follower.loaded();
         session.environment.callBack(() -> started.complete(null));

@@ -53,7 +53,7 @@ class CoordinationMachineTest {
   }
 
   private ByteBuffer execute(Bytes command) {
-    return Link.open(execute(machine, command.toArray()));
+    return GroupLink.open(execute(machine, command.toArray()));
   }
 
   private long acquire(long lease, String name) {
@@ -62,7 +62,7 @@ class CoordinationMachineTest {
 
   private ByteBuffer ask(Bytes question) {
     wakeUp(machine);
-    return Link.open(machine.query(question.toArray()));
+    return GroupLink.open(machine.query(question.toArray()));
   }
 
   private int countEntries() {

@@ -59,7 +59,7 @@ final class Rules {
           entry("api", ""),
           entry("api.metrics", "api io.micrometer io.prometheus"),
           entry("api.typed", "api" + PROTOBUF),
-          entry("paxos.admin", "api api.metrics paxos io.micrometer" + NETTY),
+          entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
           entry(
               "paxos.tool", "api storage paxos paxos.admin picocli com.google.gson ch.qos.logback"),
           entry("util", GUAVA),
@@ -73,7 +73,7 @@ final class Rules {
           entry(
               "paxos",
               "api util proto storage network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
-          entry("testkit", "api util proto storage network machine paxos" + PROTOBUF));
+          entry("testkit", "api coordination util proto storage network machine paxos" + PROTOBUF));
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";

@@ -50,7 +50,8 @@ final class MutantLoader extends URLClassLoader {
             .takeWhile(
                 module ->
                     changed.stream()
-                        .noneMatch(file -> file.startsWith(Sources.root().resolve(module))))
+                        .noneMatch(
+                            file -> file.startsWith(Sources.root().resolve(module + "/src"))))
             .map(module -> PROJECT_PACKAGE + module + ".")
             .toList();
   }

@@ -16,7 +16,15 @@ final class Sources {
       Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../..").normalize();
 
   private static final List<String> MODULES =
-      List.of("api", "util", "storage", "machine", "network", "paxos", "paxos/testkit");
+      List.of(
+          "api",
+          "api/coordination",
+          "util",
+          "storage",
+          "machine",
+          "network",
+          "paxos",
+          "paxos/testkit");
 
   private Sources() {}
 

@@ -267,6 +267,7 @@ public final class SimulatedRun {
       case REBUILDS -> new RebuildsRun(script, scripted).play();
       case PROMISES -> new PromisesRun(script, scripted).play();
       case OUTAGES -> new OutagesRun(script, scripted).play();
+      case COORDINATION -> new CoordinationRun(script, scripted).play();
       case VOLUMES -> new VolumesRun(script, scripted).play();
       case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();

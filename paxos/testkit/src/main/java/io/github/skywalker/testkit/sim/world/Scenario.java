@@ -114,6 +114,9 @@ public enum Scenario {
   /** Two full sites and a witness have long outages and a cut; see {@code OutagesRun}. */
   OUTAGES,
 
+  /** Applications elect leaders, take locks and share a map; see {@code CoordinationRun}. */
+  COORDINATION,
+
   /** States, events and logs fill small volumes; see {@code VolumesRun}. */
   VOLUMES,
 
@@ -174,6 +177,7 @@ public enum Scenario {
         || this == REPAIRS
         || this == SIZES
         || this == ZONES
+        || this == COORDINATION
         || this == REBUILDS
         || this == PROMISES
         || this == OUTAGES
@@ -192,6 +196,7 @@ public enum Scenario {
     return this == OUTAGES
         || this == LINKS
         || this == SITES
+        || this == COORDINATION
         || this == REBUILDS
         || this == PROMISES
         || this == VOLUMES;
@@ -500,6 +505,14 @@ public enum Scenario {
               .part("load", 0, 0.5)
               .part("reads", 0, 0.3);
       case LINKS, REBUILDS, PROMISES -> withDefaults();
+      case COORDINATION ->
+          withDefaults()
+              .yes("slewed clocks")
+              .no("no checkpoints")
+              .no("few reads")
+              .part("distance", 0.8, 1)
+              .part("segments", 0.6, 0.7)
+              .part("disk", 0, 0.4);
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
       case OUTAGES -> withDefaults().part("segments", 1, 1);
       case SITES ->
@@ -664,6 +677,9 @@ public enum Scenario {
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
       case PROMISES, OUTAGES -> List.of("steps of managed scripts");
+      case COORDINATION ->
+          List.of(
+              "successors of dead or paused holders", "waits given up", "comparisons that fail");
       case REBUILDS -> List.of("steps of managed scripts", "replicas rebuilt");
       case VOLUMES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");

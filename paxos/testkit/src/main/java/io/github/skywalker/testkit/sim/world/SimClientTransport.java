@@ -24,6 +24,7 @@ public final class SimClientTransport implements ClientTransport {
   private final List<GroupRequest> proposals = new ArrayList<>();
   private boolean losesNextResult;
   private int lastWatchHost;
+  private long owner = 1;
 
   SimClientTransport(Fabric fabric, Executor loop) {
     this.fabric = fabric;
@@ -38,6 +39,11 @@ public final class SimClientTransport implements ClientTransport {
   /** Returns the host to which the client has last sent a watch for events; 0 before the first. */
   public int lastWatchHost() {
     return lastWatchHost;
+  }
+
+  /** Lets nodes tell this client from others that subscribe at the same time. */
+  void setPort(int port) {
+    owner = port;
   }
 
   public void loseNextResult() {
@@ -174,7 +180,7 @@ public final class SimClientTransport implements ClientTransport {
 
     @Override
     public long owner() {
-      return 1;
+      return owner;
     }
 
     @Override

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
  * Sends commands and questions to the group. Commands are executed in the order of the calls, and
  * are never repeated here, because a repetition could overtake a later command. Thread: any.
  */
-record Link(GroupHandle group, Environment environment) {
+record GroupLink(GroupHandle group, Environment environment) {
 
   CompletableFuture<ByteBuffer> propose(Bytes command) {
     return propose(command, ProposeOptions.DEFAULT);
   }
 
   CompletableFuture<ByteBuffer> propose(Bytes command, ProposeOptions options) {
-    return group.propose(command.toArray(), options).thenApply(Link::outputOf);
+    return group.propose(command.toArray(), options).thenApply(GroupLink::outputOf);
   }
 
   private static ByteBuffer outputOf(ProposeResult result) {
@@ -35,7 +35,7 @@ record Link(GroupHandle group, Environment environment) {
   }
 
   CompletableFuture<ByteBuffer> query(Bytes question) {
-    return group.query(question.toArray()).thenApply(Link::open);
+    return group.query(question.toArray()).thenApply(GroupLink::open);
   }
 
   /** Returns the fields of an output or answer, or throws its refusal. */

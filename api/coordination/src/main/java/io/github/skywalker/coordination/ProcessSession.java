@@ -24,14 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The lease of this process, from its start to its close. Thread: the loop. */
-final class Session {
-  private static final Logger log = LoggerFactory.getLogger(Session.class);
+final class ProcessSession {
+  private static final Logger log = LoggerFactory.getLogger(ProcessSession.class);
 
   private static final int RENEWALS_PER_LEASE = 5;
 
   /**
    * The part of a lease on which its holder relies. If its clock is slower than that of a replica
    * by a fifth, which is the library's default bound, a tenth of the lease is left for callbacks.
+   * Rule Y2.
    */
   private static final int RELIED_PERCENT = 75;
 
@@ -44,7 +45,7 @@ final class Session {
     CLOSED
   }
 
-  final Link link;
+  final GroupLink link;
   final Environment environment;
   final Owner owner;
   final Claims claims;
@@ -70,7 +71,7 @@ final class Session {
   /** No replica takes the lease for over before this moment. Thread: any. */
   private volatile long validUntil;
 
-  Session(Link link, String process, CoordinationOptions options) {
+  ProcessSession(GroupLink link, String process, CoordinationOptions options) {
     this.link = link;
     this.environment = link.environment();
     this.owner = new Owner(environment.randomId() | 1, options.lease().toMillis(), process);

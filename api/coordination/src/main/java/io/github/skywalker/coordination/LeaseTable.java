@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated leases, and the moment at which this replica has seen each. Thread: apply loop.
  */
-final class Leases {
+final class LeaseTable {
   private static final int MAX_LISTED = 100;
 
   /** The lease of one process. */
@@ -49,7 +49,7 @@ final class Leases {
           Comparator.<Lease>comparingLong(lease -> lease.suspectAt)
               .thenComparingLong(lease -> lease.owner.lease()));
 
-  Leases(LongSupplier nanos) {
+  LeaseTable(LongSupplier nanos) {
     this.nanos = nanos;
   }
 

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells a listener only the differences from its last state, also when all rows are read again. */
-final class Changes implements Watch.Follower {
-  private static final Logger log = LoggerFactory.getLogger(Changes.class);
+final class Differences implements Watch.Follower {
+  private static final Logger log = LoggerFactory.getLogger(Differences.class);
 
   private final BiConsumer<String, Optional<Entry>> listener;
   private final Map<String, Long> versions = new TreeMap<>();
@@ -26,7 +26,7 @@ final class Changes implements Watch.Follower {
    *
    * @param required the keys whose absence at the start is passed on, too
    */
-  Changes(List<String> required, BiConsumer<String, Optional<Entry>> listener) {
+  Differences(List<String> required, BiConsumer<String, Optional<Entry>> listener) {
     this.listener = listener;
     required.forEach(key -> versions.put(key, 0L));
   }
