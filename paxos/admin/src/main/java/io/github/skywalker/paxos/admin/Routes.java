@@ -44,6 +44,8 @@ final class Routes {
   private static final String OPERATIONS = "/operations/";
   private static final String BACKUP = "/backup/";
   private static final String EVENTS = "/feed/events";
+  private static final String LEADERS = "/leaders";
+  private static final String HOLDERS = "/holders";
 
   /** The number of groups on one page of the table. */
   static final int PAGE = 20;
@@ -81,6 +83,8 @@ final class Routes {
             file("chart.js", "text/javascript; charset=utf-8"),
             "/layout.js",
             file("layout.js", "text/javascript; charset=utf-8"),
+            "/holders.js",
+            file("holders.js", "text/javascript; charset=utf-8"),
             "/icon.svg",
             file("icon.svg", "image/svg+xml"));
     new NodeMetrics(node).bindTo(metrics);
@@ -119,7 +123,8 @@ final class Routes {
   /** Refuses a request, with JSON at the addresses whose answers are JSON. */
   private static CompletableFuture<Response> refuse(
       FullHttpRequest request, HttpResponseStatus status, String reason) {
-    boolean isJson = Stream.of(OPERATIONS, BACKUP, EVENTS).anyMatch(request.uri()::startsWith);
+    boolean isJson =
+        Stream.of(OPERATIONS, BACKUP, EVENTS, LEADERS, HOLDERS).anyMatch(request.uri()::startsWith);
     return done(isJson ? Response.error(status, reason) : Response.text(status, reason));
   }
 
@@ -142,7 +147,10 @@ final class Routes {
     }
     boolean isAction =
         operation == null
-            ? path.startsWith("/actions/") || path.startsWith(BACKUP) || path.equals(EVENTS)
+            ? path.startsWith("/actions/")
+                || path.startsWith(BACKUP)
+                || path.equals(EVENTS)
+                || path.equals(HOLDERS)
             : !operation.isReadOnly();
     if (!request.method().equals(isAction ? HttpMethod.POST : HttpMethod.GET)) {
       return refuse(request, METHOD_NOT_ALLOWED, isAction ? "Use POST." : "Use GET.");
@@ -184,6 +192,7 @@ final class Routes {
       case "/state" -> done(Response.json(watch.state(parameters.longNumber("since"))));
       case "/groups" -> groups(parameters);
       case "/layout" -> LayoutPage.answer(node, parameters);
+      case LEADERS -> HolderRoutes.answer(node, parameters, false);
       case "/operations" -> done(OperationRoutes.table());
       default -> done(notFound());
     };
@@ -239,6 +248,7 @@ final class Routes {
       case "/actions/reset-time" -> operations.action("reset-time", 0);
       case "/actions/checkpoint" ->
           operations.action("checkpoint", given.node(), given.text("group"));
+      case HOLDERS -> HolderRoutes.answer(node, given, true);
       case EVENTS -> events.next(given);
       case "/backup/content" -> backups.content();
       case "/backup/checkpoint" -> backups.checkpoint(given);

@@ -389,7 +389,7 @@ let lastAnswer = 0;
 async function refresh() {
   try {
     await load();
-    if (nodes.length) await Promise.all([loadGroups(), isManaged && loadLayout()]);
+    if (nodes.length) await Promise.all([loadGroups(), isManaged && loadLayout(), isManaged && loadHolders()]);
     if (!operations.length) await loadOperations();
     lastAnswer = Date.now();
     $("live").className = "badge good";

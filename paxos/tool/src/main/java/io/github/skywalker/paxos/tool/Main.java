@@ -76,6 +76,7 @@ public final class Main {
     DataLayout plain = new DataLayout() {};
     program
         .addSubcommand(new WatchCommand())
+        .addSubcommand(new LeadersCommand())
         .addSubcommand(new BackupCommand())
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
