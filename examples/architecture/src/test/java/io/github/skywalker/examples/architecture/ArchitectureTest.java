@@ -97,6 +97,7 @@ class ArchitectureTest {
               module
                   .replace("paxos/testkit", "testkit")
                   .replace("network/client", "client")
+                  .replace("api/coordination", "coordination")
                   .replace('/', '.');
           own.forEach(type -> assertEquals(home, Rules.moduleOf(type.getName()), type.getName()));
         });
