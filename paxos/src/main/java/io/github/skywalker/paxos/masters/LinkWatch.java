@@ -185,6 +185,26 @@ public final class LinkWatch {
             slow.add(node);
           }
         });
-    return new Links(cut, avoided, slow, catchingUp, isSelfSlow);
+    return new Links(
+        cut,
+        avoided,
+        cut.isEmpty() ? Set.of() : unreached(reports, running),
+        slow,
+        catchingUp,
+        isSelfSlow);
+  }
+
+  private static Set<Links.Link> unreached(Map<Integer, LinkReport> reports, Set<Integer> running) {
+    Set<Links.Link> pairs = new LinkedHashSet<>();
+    reports.forEach(
+        (node, report) ->
+            running.stream()
+                .filter(
+                    other ->
+                        !other.equals(node)
+                            && !report.reached().isEmpty()
+                            && !report.reached().contains(other))
+                .forEach(other -> pairs.add(Links.Link.of(node, other))));
+    return pairs;
   }
 }

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.masters;
 
+import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.group.GroupView;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -8,6 +10,8 @@ import java.util.Set;
  *
  * @param cut the links that are cut at present
  * @param avoided those, and the links that were cut a short time ago
+ * @param unreached while any link is cut, all pairs of running nodes of which one does not reach
+ *     the other. The links of a cut between sites are reported one by one.
  * @param slow the nodes that are slow, or were a short time ago
  * @param catchingUp the peers that receive data to catch up
  * @param isSelfSlow whether this node is slow at present
@@ -15,12 +19,13 @@ import java.util.Set;
 public record Links(
     Set<Link> cut,
     Set<Link> avoided,
+    Set<Link> unreached,
     Set<Integer> slow,
     Set<Integer> catchingUp,
     boolean isSelfSlow) {
 
   /** A whole network without slow nodes. */
-  static final Links WHOLE = new Links(Set.of(), Set.of(), Set.of(), Set.of(), false);
+  static final Links WHOLE = new Links(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
 
   /** The link between two nodes, with the lower id first. */
   public record Link(int low, int high) {
@@ -54,6 +59,10 @@ public record Links(
       } else if (group.peers().containsKey(other)) {
         handicap += 2;
       }
+    }
+    for (Member other : unreached.isEmpty() ? List.<Member>of() : group.membership().members()) {
+      Link link = Link.of(node, other.nodeId());
+      handicap += unreached.contains(link) && !avoided.contains(link) ? 1L << 32 : 0;
     }
     return handicap;
   }

@@ -129,7 +129,7 @@ public final class TieBreaker {
   }
 
   private boolean isCut(int one, int other) {
-    return linkWatch.links().cut().contains(Links.Link.of(one, other));
+    return linkWatch.links().unreached().contains(Links.Link.of(one, other));
   }
 
   /** A master that reaches the best member hands over by itself: Rule N3. */

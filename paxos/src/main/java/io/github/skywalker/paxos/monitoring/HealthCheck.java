@@ -183,7 +183,8 @@ public final class HealthCheck {
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
     return group.roles().isFull(self)
-        ? others.shareFault()
+        ? (group.life().isWaiting() || group.hangs() ? others : others.withAllMembers())
+            .shareFault()
         : (others.working() == 0 && others.blockGroup());
   }
 
@@ -436,17 +437,24 @@ public final class HealthCheck {
       boolean isMissed =
           hosted == null
               ? node == view.masterBallot().node() && !peers.isCurrent(node)
-              : hosted.participation() == Participation.VOTES
-                  && (hosted.catchUpTo() > applied
-                      || peers.overdueUpTo(hosted, now) > view.chosenUpTo());
-      // Heartbeats that wait behind values on a slow link tell old instances, but get no grant in
-      // time.
-      boolean isLate = node == view.masterBallot().node() && !grants.holds(node, now);
+              : hosted.participation() == Participation.VOTES && hosted.catchUpTo() > applied;
+      // Later, an overload would make all full nodes unready, each in the groups of the others.
+      boolean isLate = (group.isWitness() || !hasBeenFit) && isLate(view, node, hosted, now);
       if ((isMissed || isLate) && !view.leads()) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Whether this node could not vote within a lease, as far as a peer shows. */
+  private boolean isLate(GroupView view, int node, PeerGroups.@Nullable Hosted hosted, long now) {
+    // Heartbeats that wait behind values on a slow link tell old instances, but get no grant in
+    // time.
+    return (node == view.masterBallot().node() && !grants.holds(node, now))
+        || (hosted != null
+            && hosted.participation() == Participation.VOTES
+            && peers.overdueUpTo(hosted, now) > view.chosenUpTo());
   }
 
   private boolean isServed(ReadOnlyGroup group, GroupView view, long now) {

@@ -21,6 +21,13 @@ public final class PeerReplicas {
    */
   public record Count(int members, int full, int working, int stopped, int outvoted) {
 
+    /**
+     * Counts the members that are down again, for a fault that is known to be one of this replica.
+     */
+    Count withAllMembers() {
+      return new Count(members, full, working, stopped, 0);
+    }
+
     /** Whether a stopped replica on this node means that the group is broken. */
     public boolean shareFault() {
       return working == 0 && 2 * (stopped + 1) > full - outvoted;
