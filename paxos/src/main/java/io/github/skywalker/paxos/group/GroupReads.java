@@ -260,10 +260,7 @@ public final class GroupReads {
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
     }
-    CompletableFuture<@Nullable Object> future =
-        isOfLibrary
-            ? new CompletableFuture<>()
-            : CallbackFuture.<@Nullable Object>completedBy(context.callbacks());
+    CompletableFuture<@Nullable Object> future = newFuture(isOfLibrary);
     Read read = new Read(future, function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
       new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.
@@ -274,6 +271,13 @@ public final class GroupReads {
       }
     }
     return (CompletableFuture<T>) future;
+  }
+
+  @SuppressWarnings("NullAway") // does not see the bound of a type variable in another module
+  private CompletableFuture<@Nullable Object> newFuture(boolean isOfLibrary) {
+    return isOfLibrary
+        ? new CompletableFuture<>()
+        : CallbackFuture.completedBy(context.callbacks());
   }
 
   /**
