@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-client</artifactId>
     </dependency>
     <dependency>

@@ -19,11 +19,13 @@
   <properties>
     <!-- Each compared system runs in its own JVM, with the library versions that it was built for. -->
     <aeron.version>1.49.3</aeron.version>
+    <curator.version>5.9.0</curator.version>
     <guava.version>27.0-jre</guava.version>
     <jraft.version>1.4.1</jraft.version>
     <netty.version>4.1.42.Final</netty.version>
     <protobuf.version>3.25.5</protobuf.version>
     <rheakv.version>1.3.14</rheakv.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <!-- Additional options for "benchmark table"; see its help. -->
     <peers.options/>
     <peers.command>table</peers.command>
@@ -71,6 +73,35 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
       <version>${aeron.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- ZooKeeper's server needs it. -->
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>1.1.10.8</version>
       <scope>test</scope>
     </dependency>
     <!-- Hides the messages that the compared system logs when a cluster is closed. -->
@@ -123,6 +154,14 @@
         <jraft.version>${rheakv.version}</jraft.version>
         <peers.command>store feed</peers.command>
         <peers.systems>etcd</peers.systems>
+      </properties>
+    </profile>
+    <!-- Compares locks and elections. -->
+    <profile>
+      <id>locks</id>
+      <properties>
+        <peers.command>locks</peers.command>
+        <peers.systems>curator,etcd</peers.systems>
       </properties>
     </profile>
     <!-- Compares latencies over delayed links. -->

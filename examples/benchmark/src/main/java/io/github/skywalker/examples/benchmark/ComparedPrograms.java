@@ -46,7 +46,9 @@ final class ComparedPrograms {
       names = "--peer",
       paramLabel = "SYSTEM",
       split = ",",
-      description = "other systems: etcd; for store compare also rheakv; for sites also sofajraft")
+      description =
+          "other systems: etcd; for store compare also rheakv; for sites also sofajraft; for locks"
+              + " also curator")
   private @Nullable List<String> peers;
 
   @Option(

@@ -23,13 +23,14 @@ import picocli.CommandLine.Option;
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
  * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed}, {@code
- * sites}, {@code store} and {@code threads}.
+ * sites}, {@code store}, {@code locks} and {@code threads}.
  */
 @Command(
     name = "benchmark",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       FailoverCommand.class,
+      LocksCommand.class,
       ManagedCommand.class,
       SitesCommand.class,
       StoreCommand.class,

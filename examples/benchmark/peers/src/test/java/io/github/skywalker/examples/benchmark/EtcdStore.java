@@ -35,6 +35,12 @@ final class EtcdStore implements WatchedStore {
   private final GrpcConnection leader;
 
   private EtcdStore(Path directory, List<Closeable> servers) throws IOException {
+    leaderPort = startServers(directory, servers);
+    leader = new GrpcConnection(leaderPort);
+  }
+
+  /** Starts three members, and returns the port of their leader. */
+  static int startServers(Path directory, List<Closeable> servers) throws IOException {
     List<Integer> ports = FreePorts.find(2 * SystemUnderTest.NODES);
     List<Integer> clientPorts = ports.subList(0, SystemUnderTest.NODES);
     List<Integer> peerPorts = ports.subList(SystemUnderTest.NODES, ports.size());
@@ -44,8 +50,7 @@ final class EtcdStore implements WatchedStore {
           new EtcdServer(
               clientPorts.get(i), port, port, peerPorts, directory.resolve("node-" + port)));
     }
-    leaderPort = awaitLeader(clientPorts);
-    leader = new GrpcConnection(leaderPort);
+    return awaitLeader(clientPorts);
   }
 
   public static void main(String[] arguments) throws IOException {

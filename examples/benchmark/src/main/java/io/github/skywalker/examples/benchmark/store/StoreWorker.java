@@ -37,7 +37,7 @@ public final class StoreWorker implements Target {
   static final String CHECK = "check";
 
   /** The first argument of a server in Java. Its directory, address and all addresses follow. */
-  private static final String SERVER = "server";
+  public static final String SERVER = "server";
 
   /** Starts a server in this process. */
   public interface ServerFactory {
