@@ -31,6 +31,7 @@
     <module>paxos</module>
     <module>paxos/testkit</module>
     <module>paxos/tool</module>
+    <module>paxos/spring</module>
     <module>api/metrics</module>
     <module>api/typed</module>
     <module>api/coordination</module>
@@ -78,6 +79,11 @@
     <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
     <micrometer.version>1.18.0</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
+
+    <!-- Dependencies of the Spring Boot starter and its example only. The version of Spring is that of Spring Boot. -->
+    <shedlock.version>7.10.1</shedlock.version>
+    <spring.version>7.1.0</spring.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
 
     <!-- Dependencies of examples and tests only. -->
     <archunit.version>1.5.1</archunit.version>

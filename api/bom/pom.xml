@@ -84,6 +84,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
         <artifactId>skywalker-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>

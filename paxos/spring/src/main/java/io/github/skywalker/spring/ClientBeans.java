@@ -1,0 +1,41 @@
+package io.github.skywalker.spring;
+
+import io.github.skywalker.client.Client;
+import io.github.skywalker.coordination.Coordination;
+import java.io.IOException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/** The beans of an instance that is a client. It also starts while the cluster is down. */
+@Configuration(proxyBeanMethods = false)
+@Conditional(Role.IsClient.class)
+class ClientBeans {
+  private final Setup setup;
+
+  ClientBeans(SkywalkerProperties properties) {
+    this.setup = new Setup(properties);
+  }
+
+  @Bean
+  Client skywalkerClient(ObjectProvider<SkywalkerCustomizer> customizers) throws IOException {
+    try {
+      return setup.client(customizers.orderedStream().toList()).start();
+    } catch (IOException failed) {
+      throw new IOException("The client cannot use skywalker.tls: " + failed.getMessage(), failed);
+    }
+  }
+
+  @Bean
+  Groups skywalkerGroups(Client client) {
+    return client::group;
+  }
+
+  @Bean
+  Coordination skywalkerCoordination(Client client, Environment environment) {
+    String host = environment.getProperty("HOSTNAME", "client");
+    return setup.openCoordination(client::group, host + "/" + ProcessHandle.current().pid());
+  }
+}

@@ -1,0 +1,155 @@
+package io.github.skywalker.spring;
+
+import io.github.skywalker.coordination.Expiry;
+import io.github.skywalker.coordination.SharedMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locks of ShedLock, as entries of the map that expire. They do not end with the lease of their
+ * holder: ShedLock cannot stop a job, so a job on an instance that is cut off must keep its lock
+ * for {@code lockAtMostFor}.
+ *
+ * <p>Thread: any. The calls block.
+ */
+final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MapLockProvider.class);
+
+  private static final String PREFIX = "shedlock/";
+  private static final Duration SHORTEST_EXPIRY = Duration.ofMillis(1);
+
+  /** No entry has this version. */
+  private static final long NO_VERSION = Long.MAX_VALUE;
+
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+  private final SharedMap map;
+  private volatile boolean isClosed;
+
+  MapLockProvider(SharedMap map) {
+    this.map = map;
+  }
+
+  @Override
+  public Optional<SimpleLock> lock(LockConfiguration wanted) {
+    return new Lock(wanted, UUID.randomUUID().toString()).take();
+  }
+
+  /** Ends the repetitions in the background. */
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+
+  private static Duration timeUntil(Instant end) {
+    return Duration.between(ClockProvider.now(), end);
+  }
+
+  /** One attempt to run a job. Its entry has a value that no other attempt has. */
+  private final class Lock extends AbstractSimpleLock {
+    private final String key;
+    private final String owner;
+
+    Lock(LockConfiguration configuration, String owner) {
+      super(configuration);
+      this.key = PREFIX + configuration.getName();
+      this.owner = owner;
+    }
+
+    Optional<SimpleLock> take() {
+      Duration atMost = lockConfiguration.getLockAtMostFor();
+      boolean isTaken;
+      try {
+        isTaken = map.compareAndSet(key, SharedMap.ABSENT, owner, expiryAfter(atMost)).join();
+      } catch (CompletionException failed) {
+        abandon();
+        throw new LockException("The lock " + key + " cannot be taken", failed);
+      }
+      // The entry may have been written long before its result has arrived.
+      Duration left = timeUntil(lockConfiguration.getLockAtMostUntil());
+      if (isTaken && left.compareTo(atMost.dividedBy(2)) < 0) {
+        log.warn("The job {} is skipped: its lock took more than half of lockAtMostFor.", key);
+        abandon();
+        return Optional.empty();
+      }
+      return isTaken ? Optional.of(this) : Optional.empty();
+    }
+
+    private static Expiry expiryAfter(Duration time) {
+      return Expiry.after(time.compareTo(SHORTEST_EXPIRY) < 0 ? SHORTEST_EXPIRY : time);
+    }
+
+    @Override
+    protected void doUnlock() {
+      Instant end = lockConfiguration.getLockAtLeastUntil();
+      try {
+        var unused = keepUntil(end).join();
+      } catch (CompletionException failed) {
+        log.warn("The lock {} is freed later: {}", key, String.valueOf(failed.getCause()));
+        freeInBackground(end);
+      }
+    }
+
+    @Override
+    protected Optional<SimpleLock> doExtend(LockConfiguration next) {
+      try {
+        return keepUntil(next.getLockAtMostUntil()).join()
+            ? Optional.of(new Lock(next, owner))
+            : Optional.empty();
+      } catch (CompletionException failed) {
+        throw new LockException("The lock " + key + " cannot be extended", failed);
+      }
+    }
+
+    /** Changes the end of the entry, and returns whether this attempt still had it. */
+    private CompletableFuture<Boolean> keepUntil(Instant end) {
+      return map.get(key)
+          .thenCompose(
+              entry -> {
+                if (entry.isEmpty() || !entry.get().value().equals(owner)) {
+                  return CompletableFuture.completedFuture(false);
+                }
+                Duration left = timeUntil(end);
+                return left.compareTo(SHORTEST_EXPIRY) < 0
+                    ? map.compareAndDelete(key, entry.get().version())
+                    : map.compareAndSet(key, entry.get().version(), owner, Expiry.after(left));
+              });
+    }
+
+    /** Frees an entry that may exist although the job has not run. */
+    private void abandon() {
+      freeInBackground(Instant.EPOCH);
+    }
+
+    /** Repeats the attempt until the group answers, or the entry has expired by itself. */
+    private void freeInBackground(Instant end) {
+      // Writes keep their order. So after this one, no earlier write is still on its way.
+      var unused =
+          map.compareAndDelete(key, NO_VERSION)
+              .thenCompose(isDeleted -> keepUntil(end))
+              .whenComplete(
+                  (wasHeld, failure) -> {
+                    boolean mayExist =
+                        !timeUntil(lockConfiguration.getLockAtMostUntil()).isNegative();
+                    if (failure != null && mayExist && !isClosed) {
+                      AFTER_PAUSE.execute(() -> freeInBackground(end));
+                    }
+                  });
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.github.skywalker.spring;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.metrics.NodeMetrics;
+import io.github.skywalker.coordination.Coordination;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.admin.AdminOptions;
+import io.github.skywalker.paxos.admin.AdminServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The beans of an instance that is a node. Spring closes each bean before those that it was made
+ * from. So the node closes before its group types and their engines.
+ */
+@Configuration(proxyBeanMethods = false)
+@Conditional(Role.IsNode.class)
+class NodeBeans {
+  private static final Logger log = LoggerFactory.getLogger(NodeBeans.class);
+
+  /** The longest start of an instance that runs alone. */
+  private static final int START_SECONDS = 60;
+
+  private static final String ADMIN_SERVER = "io.github.skywalker.paxos.admin.AdminServer";
+
+  private final SkywalkerProperties properties;
+  private final Setup setup;
+
+  NodeBeans(SkywalkerProperties properties) {
+    this.properties = properties;
+    this.setup = new Setup(properties);
+  }
+
+  @Bean(destroyMethod = "deleteIfTemporary")
+  DataDirectory skywalkerDataDirectory() throws IOException {
+    return setup.dataDirectory();
+  }
+
+  @Bean
+  NodeOptions skywalkerNodeOptions(
+      DataDirectory data,
+      Map<String, GroupType> types,
+      ObjectProvider<SkywalkerCustomizer> customizers)
+      throws IOException {
+    return setup.node(data.path(), types, customizers.orderedStream().toList());
+  }
+
+  @Bean
+  Node skywalkerNode(NodeOptions options) throws IOException {
+    if (setup.isAlone()) {
+      log.warn(
+          "skywalker.join is not set, so this instance runs alone: it wins every election and"
+              + " gets every lock, and its data ends with it.");
+    }
+    try {
+      return PaxosNode.start(options);
+    } catch (IOException failed) {
+      throw new IOException(
+          "The node cannot start with its skywalker.data-directory, skywalker.address,"
+              + " skywalker.listen and skywalker.tls: "
+              + failed.getMessage(),
+          failed);
+    }
+  }
+
+  @Bean
+  Groups skywalkerGroups(Node node) {
+    return node::group;
+  }
+
+  /** A node of a cluster does not wait, because the others may start only after it. */
+  @Bean
+  GroupCreator skywalkerGroupCreator(Groups groups, NodeOptions options)
+      throws InterruptedException {
+    GroupCreator creator = GroupCreator.start(groups, setup.groups(options), setup.replicas());
+    if (setup.isAlone()) {
+      try {
+        creator.created().get(START_SECONDS, TimeUnit.SECONDS);
+      } catch (ExecutionException | TimeoutException failed) {
+        creator.close();
+        throw new IllegalStateException("The node has not started: " + creator.problems(), failed);
+      }
+    }
+    return creator;
+  }
+
+  /** The creator is a parameter only so that it starts first. */
+  @Bean
+  Coordination skywalkerCoordination(Node node, GroupCreator creator) {
+    return setup.openCoordination(node::group, Address.of(node.self()).toString());
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  NodeMetrics skywalkerMetrics(Node node) {
+    return new NodeMetrics(node);
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnProperty("skywalker.admin.address")
+  AutoCloseable skywalkerAdminServer(Node node) {
+    String address = Property.required("admin.address", properties.admin().address(), "");
+    if (!ClassUtils.isPresent(ADMIN_SERVER, NodeBeans.class.getClassLoader())) {
+      throw Property.invalid(
+          "admin.address", address, "Add the dependency io.github.skywalker:skywalker-admin.");
+    }
+    return Admin.start(node, address, properties.admin().tokenFile());
+  }
+
+  /** Is loaded only if the application has the admin server. */
+  private static final class Admin {
+    static AutoCloseable start(Node node, String address, @Nullable Path tokenFile) {
+      AdminOptions options =
+          Property.parse(
+              "admin.address", address, own -> AdminOptions.at(Property.localAddress(own)));
+      try {
+        options = tokenFile == null ? options : options.withTokenFile(tokenFile);
+      } catch (IOException failed) {
+        throw Property.invalid("admin.token-file", tokenFile, failed.toString());
+      }
+      try {
+        return AdminServer.start(node, options);
+      } catch (IOException failed) {
+        throw Property.invalid("admin.address", address, String.valueOf(failed.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.github.skywalker.spring;
+
+import io.github.skywalker.api.Address;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/** Passes the values of properties to the library, and adds their names to its refusals. */
+final class Property {
+  private static final String PREFIX = "skywalker.";
+
+  private Property() {}
+
+  /** Returns the result of a call that checks a value. */
+  static <T, R> R parse(String name, T value, Function<T, R> call) {
+    try {
+      return call.apply(value);
+    } catch (IllegalArgumentException refusal) {
+      throw invalid(name, value, String.valueOf(refusal.getMessage()));
+    }
+  }
+
+  /** Calls a setter, unless the property is missing. */
+  static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
+    if (value != null) {
+      var unused =
+          parse(
+              name,
+              value,
+              present -> {
+                setter.accept(present);
+                return present;
+              });
+    }
+  }
+
+  /** Returns a value that must be present. */
+  static <T> T required(String name, @Nullable T value, String why) {
+    if (value == null) {
+      throw invalid(name, null, "It is missing. " + why);
+    }
+    return value;
+  }
+
+  /** Returns an address on which this computer listens. */
+  static InetSocketAddress localAddress(String hostAndPort) {
+    Address address = Address.parse(hostAndPort);
+    return new InetSocketAddress(address.host(), address.port());
+  }
+
+  static RuntimeException invalid(String name, @Nullable Object value, String reason) {
+    return new InvalidConfigurationPropertyValueException(PREFIX + name, value, reason);
+  }
+}

@@ -1,0 +1,31 @@
+package io.github.skywalker.spring;
+
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** The conditions that select the beans of a node or those of a client. */
+final class Role {
+  private Role() {}
+
+  private static boolean isClient(ConditionContext context) {
+    Binder binder = Binder.get(context.getEnvironment());
+    return binder.bind("skywalker.client", Boolean.class).orElseGet(() -> false)
+        && binder.bind("skywalker.join", String[].class).orElseGet(() -> new String[0]).length > 0;
+  }
+
+  static final class IsClient implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return isClient(context);
+    }
+  }
+
+  static final class IsNode implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return !isClient(context);
+    }
+  }
+}

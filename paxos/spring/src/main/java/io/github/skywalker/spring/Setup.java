@@ -1,0 +1,188 @@
+package io.github.skywalker.spring;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.PasswordFile;
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.coordination.Coordination;
+import io.github.skywalker.coordination.CoordinationOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the properties into the options of the library. */
+record Setup(SkywalkerProperties properties) {
+  private static final int DEFAULT_REPLICAS = 3;
+
+  /** Allows values of the default size, and keeps the temporary directory small. */
+  private static final int SEGMENT_BYTES_ALONE = 8 << 20;
+
+  boolean isAlone() {
+    return properties.join().isEmpty();
+  }
+
+  /**
+   * An instance that runs alone never uses the configured directory. That would then belong to a
+   * cluster of one node, also after {@code join} is set.
+   */
+  DataDirectory dataDirectory() throws IOException {
+    return isAlone()
+        ? DataDirectory.temporary()
+        : DataDirectory.at(
+            Property.required(
+                "data-directory",
+                properties.dataDirectory(),
+                "A node needs a directory of its own that outlasts restarts. An instance without"
+                    + " one can set skywalker.client=true."));
+  }
+
+  NodeOptions node(Path data, Map<String, GroupType> types, List<SkywalkerCustomizer> customizers)
+      throws IOException {
+    NodeOptions.Builder node = NodeOptions.builder().dataDirectory(data);
+    ManagedOptions.Builder managed = ManagedOptions.builder();
+    if (isAlone()) {
+      String address = freeAddress();
+      managed.address(address).join(address).foundingDelay(Duration.ZERO);
+      node.segmentBytes(SEGMENT_BYTES_ALONE);
+    } else {
+      String why = "A node needs the host and port at which the other nodes reach it.";
+      Property.set(
+          "address", Property.required("address", properties.address(), why), managed::address);
+      Property.set("join", join(), all -> managed.join(all));
+      Property.set("listen", properties.listen(), own -> node.listen(Property.localAddress(own)));
+      Property.set("tls", tls(), node::tls);
+      managed.mayFound(properties.mayFound());
+    }
+    Property.set("cluster-name", properties.clusterName(), node::clusterName);
+    Property.set("zone", properties.zone(), managed::zone);
+    Property.set("max-clients", properties.maxClients(), managed::maxClients);
+    managed.clientsMaySubscribe(properties.maxClients() > 0);
+    managed.groupType(Coordination.TYPE, Coordination.groupType());
+    types.forEach(managed::groupType);
+    customizers.forEach(each -> each.node(node, managed));
+    return node.managed(managed.build()).build();
+  }
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new Address(socket.getInetAddress().getHostAddress(), socket.getLocalPort())
+          .toString();
+    }
+  }
+
+  Client.Builder client(List<SkywalkerCustomizer> customizers) {
+    Client.Builder client = Property.parse("join", join(), all -> Client.builder(all));
+    Property.set("cluster-name", properties.clusterName(), client::clusterName);
+    Property.set("zone", properties.zone(), client::zone);
+    Property.set("tls", tls(), client::tls);
+    customizers.forEach(each -> each.client(client));
+    return client;
+  }
+
+  private String join() {
+    return String.join(",", properties.join());
+  }
+
+  private @Nullable TlsOptions tls() {
+    SkywalkerProperties.Tls files = properties.tls();
+    if (files == null) {
+      return null;
+    }
+    TlsOptions tls =
+        new TlsOptions(
+            file("tls.certificate", files.certificate()),
+            file("tls.key", files.key()),
+            file("tls.authority", files.authority()));
+    Path password = files.keyPasswordFile();
+    return password == null
+        ? tls
+        : tls.withKeyPassword(new PasswordFile(file("tls.key-password-file", password)));
+  }
+
+  private static Path file(String name, @Nullable Path value) {
+    Path file = Property.required(name, value, "TLS needs a certificate, a key and an authority.");
+    if (!Files.isReadable(file)) {
+      throw Property.invalid(name, file, "The file does not exist, or cannot be read.");
+    }
+    return file;
+  }
+
+  /** Returns the groups that a node creates, with their types. */
+  SortedMap<String, String> groups(NodeOptions node) {
+    Map<String, GroupType> types = node.managed().orElseThrow().groupTypes();
+    SortedMap<String, String> groups = new TreeMap<>();
+    groups.put(coordinationGroup(), Coordination.TYPE);
+    properties
+        .groups()
+        .forEach(
+            (group, type) -> {
+              String name = "groups." + group;
+              Property.set(name, type, unused -> Catalog.checkName("the name of a group", group));
+              if (!types.containsKey(type)) {
+                throw Property.invalid(
+                    name,
+                    type,
+                    "No GroupType bean has this name. The types are "
+                        + new TreeSet<>(types.keySet()));
+              }
+              if (groups.put(group, type) != null) {
+                throw Property.invalid(name, type, "skywalker.coordination.group has this name.");
+              }
+            });
+    return groups;
+  }
+
+  int replicas() {
+    if (isAlone()) {
+      return 1;
+    }
+    Integer wanted = properties.replicas();
+    if (wanted == null) {
+      int nodes = Property.parse("join", join(), all -> Address.parseAll(all)).size();
+      return Math.min(DEFAULT_REPLICAS, nodes);
+    }
+    if (wanted < 1 || wanted > Catalog.MAX_REPLICAS) {
+      throw Property.invalid(
+          "replicas", wanted, "A group has 1 to " + Catalog.MAX_REPLICAS + " replicas.");
+    }
+    return wanted;
+  }
+
+  String coordinationGroup() {
+    return Property.parse(
+        "coordination.group",
+        properties.coordination().group(),
+        name -> Catalog.checkName("the name of a group", name));
+  }
+
+  Coordination openCoordination(Groups groups, String defaultProcess) {
+    SkywalkerProperties.CoordinationProperties own = properties.coordination();
+    CoordinationOptions base =
+        Property.parse(
+            "coordination.tokens-above",
+            own.tokensAbove(),
+            CoordinationOptions.DEFAULT::withTokensAbove);
+    Duration lease = own.lease();
+    CoordinationOptions options =
+        lease == null ? base : Property.parse("coordination.lease", lease, base::withLease);
+    String group = coordinationGroup();
+    String process = own.process();
+    return Property.parse(
+        "coordination.process",
+        process == null ? defaultProcess : process,
+        name -> Coordination.open(groups.group(group), name, options));
+  }
+}

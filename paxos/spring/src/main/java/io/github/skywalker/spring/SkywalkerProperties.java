@@ -1,0 +1,90 @@
+package io.github.skywalker.spring;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties below {@code skywalker}. An unknown or invalid one stops the start. A {@link
+ * SkywalkerCustomizer} sets all other options. Programs do not create these records; later versions
+ * add components.
+ *
+ * @param join the addresses of some nodes, the same on all instances. Without them, the instance
+ *     runs alone, with a free port on the loopback address and a temporary directory. It then
+ *     ignores {@code client}, {@code address}, {@code listen}, {@code dataDirectory}, {@code
+ *     mayFound}, {@code replicas} and {@code tls}.
+ * @param client whether the instance is a client, and not a node. A client uses only {@code join},
+ *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
+ * @param address the host and port at which others reach this node; required for a node
+ * @param listen the local host and port, if they differ from the address
+ * @param dataDirectory the directory of this node, which must outlast restarts; required for a node
+ * @param clusterName the name of the cluster. Default: {@code skywalker}.
+ * @param zone the rack or availability zone of this instance
+ * @param mayFound see {@link io.github.skywalker.api.ManagedOptions#mayFound}
+ * @param maxClients the number of clients that this node accepts. They may use all groups and their
+ *     feeds.
+ * @param replicas the number of replicas of the groups that the starter creates. Default: the
+ *     number of addresses in {@code join}, but at most 3.
+ * @param groups the groups that the nodes create, each with the name of its type's bean
+ * @param coordination the elections, locks and map
+ * @param tls the certificate of this instance. Default: no TLS.
+ * @param admin the admin port, which needs the artifact {@code skywalker-admin}. Default: none.
+ */
+@ConfigurationProperties(prefix = "skywalker", ignoreUnknownFields = false)
+public record SkywalkerProperties(
+    @DefaultValue List<String> join,
+    boolean client,
+    @Nullable String address,
+    @Nullable String listen,
+    @Nullable Path dataDirectory,
+    @Nullable String clusterName,
+    @Nullable String zone,
+    @DefaultValue("true") boolean mayFound,
+    int maxClients,
+    @Nullable Integer replicas,
+    @DefaultValue Map<String, String> groups,
+    @DefaultValue CoordinationProperties coordination,
+    @Nullable Tls tls,
+    @DefaultValue Admin admin) {
+
+  /**
+   * The properties below {@code skywalker.coordination}.
+   *
+   * @param group the name of the group
+   * @param process the name under which others see this instance. Default: the address of a node,
+   *     and the host and process id of a client.
+   * @param lease see {@link io.github.skywalker.coordination.CoordinationOptions}. Default: 10 s.
+   * @param tokensAbove see {@link io.github.skywalker.coordination.CoordinationOptions}
+   */
+  public record CoordinationProperties(
+      @DefaultValue("coordination") String group,
+      @Nullable String process,
+      @Nullable Duration lease,
+      long tokensAbove) {}
+
+  /**
+   * The properties below {@code skywalker.tls}: see {@link io.github.skywalker.api.TlsOptions}.
+   *
+   * @param certificate required
+   * @param key required
+   * @param authority required
+   * @param keyPasswordFile the file with the password of an encrypted key
+   */
+  public record Tls(
+      @Nullable Path certificate,
+      @Nullable Path key,
+      @Nullable Path authority,
+      @Nullable Path keyPasswordFile) {}
+
+  /**
+   * The properties below {@code skywalker.admin}.
+   *
+   * @param address the local host and port of the page and the command {@code skywalker}
+   * @param tokenFile the file with the token that actions require. Default: actions are off.
+   */
+  public record Admin(@Nullable String address, @Nullable Path tokenFile) {}
+}

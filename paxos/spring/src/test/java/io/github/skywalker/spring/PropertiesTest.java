@@ -1,0 +1,146 @@
+package io.github.skywalker.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.coordination.SharedMap;
+import io.github.skywalker.util.Jvm;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Wrong properties, and missing libraries. */
+@Tag("extended")
+@Tag("real-time")
+class PropertiesTest {
+  @TempDir Path directory;
+
+  private Instances instances;
+
+  @BeforeEach
+  void prepare() {
+    instances = new Instances(directory);
+  }
+
+  @AfterEach
+  void close() throws InterruptedException {
+    instances.close();
+  }
+
+  private void assertRefused(List<String> properties, String name, String reason) {
+    Throwable refusal = assertThrows(RuntimeException.class, () -> instances.start(properties));
+    String messages =
+        Stream.iterate(refusal, Objects::nonNull, Throwable::getCause)
+            .map(Throwable::getMessage)
+            .collect(Collectors.joining("\n"));
+    assertTrue(messages.contains(name) && messages.contains(reason), messages);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          skywalker.adress=a:1                  | skywalker.adress             | unbound
+          skywalker.address=a                   | skywalker.address            | host:port
+          skywalker.listen=7001                 | skywalker.listen             | host:port
+          skywalker.join=a:1,b                  | skywalker.join               | host:port
+          skywalker.cluster-name=               | skywalker.cluster-name       | clusterName
+          skywalker.zone=                       | skywalker.zone               | length
+          skywalker.may-found=perhaps           | skywalker.may-found          | perhaps
+          skywalker.max-clients=-1              | skywalker.max-clients        | at least 0
+          skywalker.replicas=10                 | skywalker.replicas           | 1 to 9
+          skywalker.groups.a=ledger             | skywalker.groups.a           | No GroupType bean
+          skywalker.coordination.group=         | skywalker.coordination.group | length
+          skywalker.coordination.lease=10       | skywalker.coordination.lease | 100 ms and 1 hour
+          skywalker.coordination.tokens-above=-1| coordination.tokens-above    | between 0
+          skywalker.tls.key=node.key            | skywalker.tls.certificate    | missing
+          skywalker.tls.certificate=node.pem    | skywalker.tls.certificate    | does not exist
+          skywalker.admin.address=9001          | skywalker.admin.address      | host:port
+          """)
+  void aWrongPropertyIsNamed(String property, String name, String reason) {
+    assertRefused(
+        instances.ofNode(0, "skywalker.coordination.lease=100ms", property), name, reason);
+  }
+
+  @Test
+  void aNodeNeedsItsAddressAndItsDirectory() {
+    assertRefused(
+        List.of(instances.join(), "skywalker.address=" + instances.addresses.get(0)),
+        "skywalker.data-directory",
+        "missing");
+    assertRefused(
+        List.of(instances.join(), "skywalker.data-directory=" + directory),
+        "skywalker.address",
+        "missing");
+  }
+
+  @Test
+  void aDirectoryInUseIsNamed() {
+    instances.start(instances.ofNode(0, "skywalker.coordination.lease=100ms"));
+    assertRefused(
+        instances.ofNode(0, "skywalker.address=" + instances.addresses.get(1)),
+        "skywalker.data-directory",
+        "node-0");
+  }
+
+  /** Prints its temporary directory, and a value from its map. */
+  @EnableAutoConfiguration
+  static class Plain {
+    public static void main(String[] args) {
+      try (ConfigurableApplicationContext application = SpringApplication.run(Plain.class, args)) {
+        SharedMap map = application.getBean(SharedMap.class);
+        map.put("directory", application.getBean(DataDirectory.class).path().toString()).join();
+        System.out.println("directory: " + map.get("directory").join().orElseThrow().value());
+      }
+    }
+  }
+
+  private static Jvm withoutOptionalLibraries(String... arguments) {
+    Pattern optional = Pattern.compile("shedlock|actuator|boot-health|boot-.*micrometer|admin");
+    return Jvm.of(Plain.class, (Object[]) arguments)
+        .classPath(
+            Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator, -1))
+                .filter(entry -> !optional.matcher(entry).find())
+                .collect(Collectors.joining(File.pathSeparator)));
+  }
+
+  @Test
+  void anApplicationWithoutPropertiesAndOptionalLibrariesRunsAndLeavesNoFiles() throws Exception {
+    String log = withoutOptionalLibraries().run(directory.resolve("log"));
+
+    assertTrue(log.contains("this instance runs alone"), log);
+    String line =
+        log.lines().filter(each -> each.startsWith("directory: ")).findAny().orElseThrow();
+    assertFalse(Files.exists(Path.of(line.substring("directory: ".length()))));
+  }
+
+  @Test
+  void theAdminPortNamesItsMissingLibrary() throws Exception {
+    Path log = directory.resolve("log");
+    Process process =
+        withoutOptionalLibraries("--skywalker.admin.address=" + Instances.freeAddress()).start(log);
+
+    assertEquals(1, process.waitFor());
+    String text = Files.readString(log);
+    assertTrue(text.contains("APPLICATION FAILED TO START"), text);
+    assertTrue(text.contains("Add the dependency io.github.skywalker:skywalker-admin"), text);
+  }
+}
