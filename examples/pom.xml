@@ -29,6 +29,7 @@
     <module>journey</module>
     <module>ledger</module>
     <module>libpaxos</module>
+    <module>reports</module>
     <module>saber</module>
     <module>service</module>
     <module>torture</module>

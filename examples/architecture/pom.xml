@@ -107,6 +107,19 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-reports</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- An optional dependency of the starter. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-saber</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

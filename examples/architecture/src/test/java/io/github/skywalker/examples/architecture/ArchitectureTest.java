@@ -44,6 +44,7 @@ class ArchitectureTest {
       machine       | io.github.skywalker.paxos.core.Replica field;
       machine       | org.rocksdb.RocksDB field;
       paxos         | io.github.skywalker.machine.rocksdb.Row field;
+      paxos         | org.springframework.context.Lifecycle field;
       paxos         | ch.qos.logback.classic.Logger field;
       paxos.core    | io.github.skywalker.paxos.PaxosNode field;
       paxos.core    | io.github.skywalker.api.Node field;
@@ -98,6 +99,7 @@ class ArchitectureTest {
                   .replace("paxos/testkit", "testkit")
                   .replace("network/client", "client")
                   .replace("api/coordination", "coordination")
+                  .replace("paxos/spring", "spring")
                   .replace('/', '.');
           own.forEach(type -> assertEquals(home, Rules.moduleOf(type.getName()), type.getName()));
         });

@@ -62,6 +62,10 @@ final class Rules {
           entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
           entry(
               "paxos.tool", "api storage paxos paxos.admin picocli com.google.gson ch.qos.logback"),
+          entry(
+              "spring",
+              "api api.metrics client coordination paxos paxos.admin org.springframework"
+                  + " net.javacrumbs.shedlock"),
           entry("util", GUAVA),
           entry("proto", PROTOBUF),
           entry("storage", "util" + LEVELDB),
