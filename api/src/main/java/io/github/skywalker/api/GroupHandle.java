@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A managed group, by its name. {@link Node#group} and {@code Client.group} both return a handle,
@@ -97,4 +98,10 @@ public interface GroupHandle {
 
   /** Returns the change feed of the group, like {@link Feeds#group(String)}. */
   GroupFeed feed();
+
+  /**
+   * Returns an incomplete future, for a result that you compute from the results of this handle.
+   * Like the futures of the handle, it refuses a wait on the thread that delivers these results.
+   */
+  <T extends @Nullable Object> CompletableFuture<T> newFuture();
 }

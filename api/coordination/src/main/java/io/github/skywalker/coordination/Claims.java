@@ -133,8 +133,7 @@ final class Claims {
     }
     highestToken = Math.max(highestToken, token);
     claim.grantedAt = ++lastNumber;
-    claim.hold =
-        new Hold(claim.queue, token, isLeaseValid, link.environment(), () -> handOver(claim));
+    claim.hold = new Hold(claim.queue, token, isLeaseValid, link, () -> handOver(claim));
     claim.granted(claim.hold);
   }
 

@@ -201,10 +201,11 @@ public final class Coordination implements AutoCloseable {
       throws InterruptedException, ExecutionException {
     try {
       return wait.get();
-    } catch (InterruptedException interrupted) {
+    } catch (InterruptedException
+        | IllegalStateException ended) { // The latter: on a thread of the library.
       wait.cancel(false);
       var unused = wait.thenAccept(giveBack); // The grant may have come first.
-      throw interrupted;
+      throw ended;
     }
   }
 

@@ -33,14 +33,14 @@ public final class Hold implements AutoCloseable {
   private final Runnable handOver;
 
   /** Completed when the group has executed the release. */
-  final CompletableFuture<Void> released = new CompletableFuture<>();
+  final CompletableFuture<Void> released;
 
   private final Object lock = new Object();
 
   // Guarded by `lock`.
   private Phase phase = Phase.HELD;
   private final List<Runnable> listeners = new ArrayList<>();
-  private boolean areListenersRunning;
+  private int runningListeners;
   private boolean isHandedOver;
 
   /** The thread that runs the task of a leader, or null. Guarded by `lock`. */
@@ -51,11 +51,12 @@ public final class Hold implements AutoCloseable {
    *
    * @param handOver runs once on the loop, when the hold has ended and its callbacks have returned
    */
-  Hold(String queue, long token, BooleanSupplier isValid, Environment where, Runnable handOver) {
+  Hold(String queue, long token, BooleanSupplier isValid, GroupLink link, Runnable handOver) {
     this.queue = queue;
     this.token = token;
     this.isLeaseValid = isValid;
-    this.environment = where;
+    this.environment = link.environment();
+    this.released = link.group().newFuture();
     this.handOver = handOver;
   }
 
@@ -140,9 +141,9 @@ public final class Hold implements AutoCloseable {
       if (worker != null && !Thread.currentThread().equals(worker)) {
         worker.interrupt();
       }
-      if (next == Phase.LOST && !listeners.isEmpty()) {
-        areListenersRunning = true;
-        environment.callBack(this::callListeners);
+      if (next == Phase.LOST) {
+        runningListeners = listeners.size();
+        listeners.forEach(listener -> environment.callBack(() -> callListener(listener)));
       }
     }
     handOverIfQuiet();
@@ -150,17 +151,16 @@ public final class Hold implements AutoCloseable {
 
   /** Rule Y3. */
   private void handOverIfQuiet() {
-    if (phase != Phase.HELD && worker == null && !areListenersRunning && !isHandedOver) {
+    if (phase != Phase.HELD && worker == null && runningListeners == 0 && !isHandedOver) {
       isHandedOver = true;
       environment.execute(handOver);
     }
   }
 
-  /** The list does not change after the end. */
-  private void callListeners() {
-    listeners.forEach(listener -> call(hold -> listener.run()));
+  private void callListener(Runnable listener) {
+    call(hold -> listener.run());
     synchronized (lock) {
-      areListenersRunning = false;
+      runningListeners--;
       handOverIfQuiet();
     }
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * that cannot complete it is released. Thread: the loop.
  */
 final class LockWait<T> {
-  final CompletableFuture<T> result = new CompletableFuture<>();
+  final CompletableFuture<T> result;
 
   private final ProcessSession session;
   private final String queue;
@@ -23,6 +23,7 @@ final class LockWait<T> {
 
   LockWait(ProcessSession session, String name, Function<Hold, T> onGrant, @Nullable T onBusy) {
     this.session = session;
+    this.result = session.link.group().newFuture();
     this.queue = Protocol.LOCK + Protocol.checkName("the name of a lock", name);
     this.onGrant = onGrant;
     this.onBusy = onBusy;

@@ -53,7 +53,7 @@ final class ProcessSession {
   final long retryNanos;
   final Set<Watch> watches = new LinkedHashSet<>();
   final List<Runnable> newLeaseListeners = new ArrayList<>();
-  final CompletableFuture<Void> closed = new CompletableFuture<>();
+  final CompletableFuture<Void> closed;
 
   private final long tokensAbove;
   private final Repetition renewals;
@@ -73,6 +73,7 @@ final class ProcessSession {
 
   ProcessSession(GroupLink link, String process, CoordinationOptions options) {
     this.link = link;
+    this.closed = link.group().newFuture();
     this.environment = link.environment();
     this.owner = new Owner(environment.randomId() | 1, options.lease().toMillis(), process);
     this.leaseNanos = MILLISECONDS.toNanos(owner.millis());
@@ -209,7 +210,7 @@ final class ProcessSession {
    * Makes a call for the application, in the order of these calls, after the start. Thread: any.
    */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result = link.group().newFuture();
     Runnable task = () -> link.deliver(phase == Phase.OPEN ? call.get() : refusal(), result);
     environment.execute(
         () -> {

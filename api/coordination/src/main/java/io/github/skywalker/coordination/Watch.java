@@ -32,7 +32,7 @@ public final class Watch implements AutoCloseable {
   private final byte[] prefix;
   private final Follower follower;
   private final Executor executor;
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private final CompletableFuture<Void> started;
   private volatile boolean isClosed;
 
   /** Thread: the loop. */
@@ -40,6 +40,7 @@ public final class Watch implements AutoCloseable {
 
   Watch(ProcessSession session, byte[] prefix, Follower follower, Executor executor) {
     this.session = session;
+    this.started = session.link.group().newFuture();
     this.prefix = prefix;
     this.follower = follower;
     this.executor = executor;

@@ -21,11 +21,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The calls that block, and callbacks that block, with real nodes and a real client. */
@@ -133,6 +135,36 @@ class ThreadsTest {
       first.close();
       assertTrue(a.tryLock("busy").isPresent());
     }
+  }
+
+  @Test
+  void aWaitInACallbackOfTheClientIsRefusedAndHoldsNothing() throws Exception {
+    try (Coordination a = open("a")) {
+      for (Executable wait :
+          List.<Executable>of(
+              () -> a.map().put("k", "v").join(), () -> a.lock("refused", MINUTE))) {
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        client
+            .group("jobs")
+            .propose(
+                new byte[1],
+                result ->
+                    thrown.completeAsync(
+                        () -> assertThrows(IllegalStateException.class, wait), Runnable::run));
+        assertTrue(thrown.get(30, TimeUnit.SECONDS).getMessage().contains("would never end"));
+      }
+      a.lock("refused", MINUTE).close();
+    }
+  }
+
+  @Test
+  void aCallbackThatBlocksDelaysNoOtherOneOfItsHold() throws Exception {
+    CompletableFuture<Void> second = new CompletableFuture<>();
+    Coordination a = open("a");
+    Hold hold = a.lock("callbacks", MINUTE);
+    hold.onLoss(second::join);
+    hold.onLoss(() -> second.complete(null));
+    a.closeAsync().get(30, TimeUnit.SECONDS);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link GroupHandle} of a {@link Client}.
@@ -84,6 +85,11 @@ public final class RemoteGroup implements GroupHandle {
   @Override
   public CompletableFuture<byte[]> query(byte[] question) {
     return routed.query(question);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
+    return routed.newFuture();
   }
 
   @Override

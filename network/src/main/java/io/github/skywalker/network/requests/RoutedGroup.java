@@ -13,6 +13,7 @@ import io.github.skywalker.api.ReadConsistency;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The handle of a group in a node or a client. It passes each call to a router. Thread: any. */
 public final class RoutedGroup implements GroupHandle {
@@ -105,6 +106,11 @@ public final class RoutedGroup implements GroupHandle {
   public CompletableFuture<byte[]> query(
       int machineId, byte[] question, ReadConsistency consistency) {
     return router.query(key, OptionalInt.of(machineId), question, consistency, timeout);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
+    return router.newFuture(key);
   }
 
   @Override

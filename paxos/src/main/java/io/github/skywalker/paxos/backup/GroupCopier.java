@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.paxos.control.LogPieces;
+import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.LogPiece;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -221,7 +221,7 @@ final class GroupCopier {
     }
   }
 
-  /** Makes the node keep the log after a checkpoint for {@link LogPieces#KEPT_TIME}. */
+  /** Makes the node keep the log after a checkpoint for {@link CheckpointWithLog#KEPT_TIME}. */
   void keepLog(Taken taken) throws IOException {
     var unused = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, 0, 0);
   }

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
-import io.github.skywalker.paxos.control.LogPieces;
+import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.runtime.CallClock;
@@ -163,7 +163,7 @@ final class ManagedCopy {
 
   /** Keeps the nodes from deleting the logs after the copies with messages. Call it often. */
   void keepLogs() throws IOException {
-    if (clock.nanos() - logsKeptAt >= LogPieces.KEPT_TIME.toNanos() / 4) {
+    if (clock.nanos() - logsKeptAt >= CheckpointWithLog.KEPT_TIME.toNanos() / 4) {
       for (Taken taken : withMessages.values()) {
         keepLog(taken);
       }

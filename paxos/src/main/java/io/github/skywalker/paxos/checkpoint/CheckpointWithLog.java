@@ -13,6 +13,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,9 @@ import java.util.zip.CRC32C;
  */
 public final class CheckpointWithLog {
   public static final String FILE = "values";
+
+  /** The time for which a node keeps a log that a backup will read later. */
+  public static final Duration KEPT_TIME = Duration.ofMinutes(2);
 
   private static final byte AFTER_CHECKPOINT = 100;
 

@@ -21,13 +21,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Serves {@link ClusterControl#LOG_FILE}: the chosen values of a replica, as a {@link LogPiece}.
  * The offset is the instance before the first value. A request with the length 0 only keeps the log
- * after its checkpoint for {@link #KEPT_TIME}. Rule G22. Thread: any.
+ * after its checkpoint for {@link CheckpointWithLog#KEPT_TIME}. Rule G22. Thread: any.
  */
-public final class LogPieces {
-  /** The time for which a node keeps a log that a backup will read later. */
-  public static final Duration KEPT_TIME = Duration.ofMinutes(2);
-
-  /** Like {@link #KEPT_TIME}, after a piece was read. */
+final class LogPieces {
+  /** The time for which a node keeps a log after a piece was read. */
   private static final Duration READING_TIME = Duration.ofSeconds(30);
 
   /** Each value counts with this size for its frame. */
@@ -56,7 +53,9 @@ public final class LogPieces {
                   + " of at least 0"));
     }
     if (group.id() != Catalog.GROUP) {
-      checkpointing.sending().keepForBackup(checkpoint, length == 0 ? KEPT_TIME : READING_TIME);
+      checkpointing
+          .sending()
+          .keepForBackup(checkpoint, length == 0 ? CheckpointWithLog.KEPT_TIME : READING_TIME);
     }
     if (length == 0) {
       return CompletableFuture.completedFuture(new byte[0]);

@@ -23,7 +23,7 @@ import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.Wait;
-import io.github.skywalker.paxos.control.LogPieces;
+import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -377,7 +377,7 @@ final class MessageBackupTest {
         group -> {
           source.beforeLog = later -> {};
           tell(node, "a", "stop");
-          long expiry = TestBed.current().clock().nanos() + LogPieces.KEPT_TIME.toNanos();
+          long expiry = TestBed.current().clock().nanos() + CheckpointWithLog.KEPT_TIME.toNanos();
           Wait.seconds(300).until(() -> TestBed.current().clock().nanos() > expiry);
           long newer = node.control().local().checkpoint(id).join();
           Wait.seconds(30)

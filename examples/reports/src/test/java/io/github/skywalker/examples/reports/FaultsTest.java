@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four instances of the executable jar. Each fault hits one in the middle of a job. */
-@Tag("extended")
+@Tag("long")
 @Tag("real-time")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "It has no signal that pauses a process")
 class FaultsTest {

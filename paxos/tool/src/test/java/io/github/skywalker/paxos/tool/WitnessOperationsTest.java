@@ -145,8 +145,7 @@ class WitnessOperationsTest {
         cluster.write(1, "x".repeat(1_000_000));
       }
       cluster.start(2);
-      await(
-          1, "can-stop 1" + cluster.access(1), "the other full members [2] lack values of node 1");
+      await(1, "can-stop 1" + cluster.access(1), "node 2 has not caught up");
     }
   }
 }
