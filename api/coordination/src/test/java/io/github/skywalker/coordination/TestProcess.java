@@ -49,9 +49,13 @@ final class TestProcess implements Environment {
   }
 
   private Object call(GroupHandle group, Method method, Object[] arguments) throws Exception {
-    if (arguments == null || !(arguments[0] instanceof byte[] bytes)) {
-      return method.invoke(group, arguments);
-    }
+    return arguments != null && arguments[0] instanceof byte[] bytes
+        ? send(group, method, arguments, bytes)
+        : method.invoke(group, arguments);
+  }
+
+  private CompletableFuture<?> send(
+      GroupHandle group, Method method, Object[] arguments, byte[] bytes) throws Exception {
     sent.add(bytes[0]);
     ProposeResult timeout = ProposeResult.of(Status.TIMEOUT, "the test has lost it");
     if (method.getName().equals("propose") && losesCommand.test(bytes[0])) {
