@@ -148,7 +148,7 @@ class ElectionTest extends ThreeNodes {
               tokens.add(leadership.token());
               throw new IOException("The job fails");
             });
-    VirtualBed.pass(Duration.ofMillis(1_000));
+    VirtualBed.pass(Duration.ofSeconds(1));
     assertEquals(3, tokens.stream().distinct().count());
   }
 
