@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,8 +31,24 @@ record Setup(SkywalkerProperties properties) {
   /** Allows values of the default size, and keeps the temporary directory small. */
   private static final int SEGMENT_BYTES_ALONE = 8 << 20;
 
+  /**
+   * Refuses the properties of a cluster without {@code join}: each instance would run every job.
+   */
   boolean isAlone() {
-    return properties.join().isEmpty();
+    boolean isForCluster =
+        properties.client()
+            || properties.address() != null
+            || properties.dataDirectory() != null
+            || !properties.mayFound();
+    List<String> join =
+        isForCluster
+            ? Property.required(
+                "join",
+                properties.join(),
+                "Other properties describe a cluster. To run alone nevertheless, set it to an empty"
+                    + " value.")
+            : properties.join();
+    return join == null || join.isEmpty();
   }
 
   /**
@@ -93,7 +110,7 @@ record Setup(SkywalkerProperties properties) {
   }
 
   private String join() {
-    return String.join(",", properties.join());
+    return String.join(",", Objects.requireNonNull(properties.join()));
   }
 
   private @Nullable TlsOptions tls() {

@@ -36,7 +36,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties(prefix = "skywalker", ignoreUnknownFields = false)
 public record SkywalkerProperties(
-    @DefaultValue List<String> join,
+    @Nullable List<String> join,
     boolean client,
     @Nullable String address,
     @Nullable String listen,

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -51,6 +52,12 @@ class PropertiesTest {
             .map(Throwable::getMessage)
             .collect(Collectors.joining("\n"));
     assertTrue(messages.contains(name) && messages.contains(reason), messages);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"client=true", "address=a:1", "data-directory=d", "may-found=false"})
+  void aPropertyOfAClusterNeedsJoin(String property) {
+    assertRefused(List.of("skywalker." + property), "skywalker.join", "describe a cluster");
   }
 
   @ParameterizedTest
