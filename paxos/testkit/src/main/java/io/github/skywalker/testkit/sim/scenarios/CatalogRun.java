@@ -18,6 +18,21 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The script for the catalog of a managed cluster. It must keep its strength through outages and
  * growth, find its nodes at new addresses, and place groups past nodes that hang or are full.
+ *
+ * <p>The steps run on five nodes, without other faults:
+ *
+ * <ul>
+ *   <li>One of three nodes is down for long, and nodes join and change their zones. The catalog
+ *       must never shrink or have an even size.
+ *   <li>A zone with three of five nodes is lost. Groups must still be created.
+ *   <li>All nodes restart at new addresses, and the join node is no member of the catalog. They
+ *       must find each other.
+ *   <li>A disk is nearly full. New groups must avoid it.
+ *   <li>A move is cancelled just after it has changed the members. The group must continue.
+ *   <li>A result is lost, and its session expires. The proposal must not be executed again.
+ *   <li>A callback hangs on the master of the catalog, and then all code of the application. The
+ *       node must serve other nodes, and its drain must end.
+ * </ul>
  */
 final class CatalogRun {
 

@@ -28,6 +28,9 @@ import org.jspecify.annotations.NullMarked;
  * A majority of the founders starts a cluster. Its clocks jump for a moment, and later for good, so
  * that the time of the group is ahead when they are corrected. An operator then resets the time,
  * while clients repeat their requests and nodes crash. Rules E9, S4, T1, T2.
+ *
+ * <p>The clocks jump by up to a year. The script checks the time of new values, the warnings of
+ * {@code Health}, and that no request is executed twice.
  */
 @NullMarked
 final class ClockJumps {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.NullMarked;
  * The script for elections, locks and the map. Applications on nodes and clients work under random
  * faults and wrong clocks. Then the script measures hand-overs without faults, and may replace the
  * cluster. Rules Y1, Y2, Y3, Y4, Y5, Y6.
+ *
+ * <p>The faults are kills, pauses and cuts. A holder must be told of its loss before its successor
+ * begins. Tokens must rise, also after a restore and in a new cluster.
  */
 @NullMarked
 final class CoordinationRun {

@@ -42,6 +42,31 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Adds transfers between groups and subscribers to a {@link ManagedRun} or a {@link MixedRun}. The
  * last task is a restore, or the outage and the recovery of a group, with transfers on their way.
+ *
+ * <p>Each proposal sends an amount to a group, which may refuse it, be deleted, or not exist. Nodes
+ * have 2 KiB for their backlogs, so that some transfers are refused. Each execution emits an event,
+ * and a group keeps 1 to 32 KiB of them. Nodes and a client subscribe to groups and to the type:
+ * from now, from the oldest event, after a position or a query, or as a named consumer. Some
+ * subscribers are slow or have a prefix, and the links of the client lose messages. The checks are:
+ *
+ * <ul>
+ *   <li>The sum of all balances and transfers on their way never changes.
+ *   <li>Each message and each reply is executed once and in order, and each reply is true.
+ *   <li>Each subscription begins at the right position, and gets its events without a gap or a
+ *       repetition. It ends only if its group is deleted, or if it is behind by about the kept size
+ *       and no consumer holds its events.
+ *   <li>A mirror of the type gets exactly the events that its pages lack, and never ends.
+ *   <li>After the faults, all replies and events arrive. Without subscriptions, all groups then
+ *       become silent.
+ *   <li>During a recovery, messages to other groups continue. After it, subscriptions continue.
+ *   <li>After a restore, a subscription after a lost position fails, also when the feed has grown
+ *       beyond that position.
+ *   <li>After both tasks, a mirror on the client has the state of each group, and a consumer that
+ *       was down gets {@code HISTORY_CHANGED}.
+ * </ul>
+ *
+ * <p>No directory is rolled back or copied, no event is deleted by its age, and no recovery loses
+ * values.
  */
 @NullMarked
 final class FeedsRun {

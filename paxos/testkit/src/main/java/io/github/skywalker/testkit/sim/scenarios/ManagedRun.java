@@ -31,6 +31,38 @@ import java.util.function.UnaryOperator;
  * The run of a managed cluster. Nodes join, and groups are created, moved and deleted, while
  * clients send requests and faults occur. Then the faults end, and the cluster must converge.
  * Finally it gets one more task, for a rule that holds only in a working network.
+ *
+ * <p>The cluster has 4 to 8 nodes with random ids, in 1 to 4 zones. An operator creates, resizes
+ * and deletes groups, drains nodes, and pauses moves. The scenario {@code managed} also stops whole
+ * zones and empties disks. In one of five seeds, a directory is rolled back or used by a second
+ * process instead. No values are forged.
+ *
+ * <p>Each group and the catalog get the checks of static groups, also across the removal and the
+ * return of a replica. These checks are added:
+ *
+ * <ul>
+ *   <li>All nodes join the same cluster.
+ *   <li>Proposals are executed once and in order, their results and outputs are true, and no
+ *       linearizable query misses an execution.
+ *   <li>A new member has all values that any replica knew three leases before, and no group has
+ *       fewer members than were ever requested.
+ *   <li>A node drops a replica only if the group is deleted, or no longer needs it.
+ *   <li>After the faults, no single move would improve the zones or the counts, and the catalog
+ *       equals the memberships in the logs. Surplus replicas, their checkpoints and lost nodes are
+ *       gone. Each node serves each group, and all groups become silent. This is not required if a
+ *       group has lost the disks of its majority.
+ * </ul>
+ *
+ * <p>The last task is one of these:
+ *
+ * <ul>
+ *   <li>a drain, also past a node that cannot open groups;
+ *   <li>an empty disk at a known address, or empty disks at all join addresses;
+ *   <li>two nodes that are down at once;
+ *   <li>a node of another cluster;
+ *   <li>the recovery of a group, with a crash during the copy;
+ *   <li>the recovery of the catalog.
+ * </ul>
  */
 final class ManagedRun {
 

@@ -47,6 +47,10 @@ import org.jspecify.annotations.NullMarked;
  * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun} and {@link ReleasesRun} together.
  * A bad command throws on all replicas, because a skip recalls no event and no message. {@link
  * Pairs} counts the combinations that have happened.
+ *
+ * <p>The cluster has four or five nodes, and each feature has a probability of one half. The run
+ * has no static groups, no deletion or recovery of groups, no silent damage of disks, and no jumps
+ * of the time of day.
  */
 @NullMarked
 final class MixedRun {

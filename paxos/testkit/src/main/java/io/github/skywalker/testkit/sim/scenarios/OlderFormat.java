@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Lets a managed cluster begin in the format before the newest one, and finalizes its upgrade. */
+/** Lets a managed cluster begin in format 3, and finalizes its upgrade. */
 @NullMarked
 final class OlderFormat {
 

@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The script for two full sites and a witness: long outages, a cut between the sites, a slow link,
  * and a throwing command. Rules J8, K2, W3, W10.
+ *
+ * <p>The witness has a small log, and some groups are idle during the long outage.
  */
 @NullMarked
 final class OutagesRun {

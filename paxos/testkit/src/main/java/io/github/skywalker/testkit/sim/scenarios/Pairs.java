@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The pairs of a feature and a feature or fault that the seeds of {@link Scenario#MIXED} reach. A
  * run reaches a pair if the figures of both parts show that they have really happened in it. With
  * {@link Feature#OLDER_FORMAT}, the other part must have happened before the upgrade.
+ *
+ * <p>{@code SimulationTest} prints the number of seeds for each pair, and the impossible pairs with
+ * their reasons. From 1,000 seeds on, a missing pair fails that test.
  */
 @NullMarked
 public final class Pairs {

@@ -25,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
  * The script for the faults of single replicas in a cluster without a spare node. Each one must be
  * repaired without an operator, under load, also if the node crashes during the repair. Rules H1 to
  * H7.
+ *
+ * <p>No replica may delete a state that the others lack, and a fault that recurs must end the
+ * replica.
  */
 @NullMarked
 final class RebuildsRun {

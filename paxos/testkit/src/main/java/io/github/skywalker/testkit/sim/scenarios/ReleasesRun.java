@@ -39,6 +39,25 @@ import org.jspecify.annotations.Nullable;
  * The run of a static or managed cluster in which commands throw and nodes change their releases,
  * while faults occur. Then the faults end, and the {@link ReleaseOperator} must get all groups to
  * serve in the newest version, with the state of the {@link ReferenceExecution}.
+ *
+ * <p>Some commands throw after they have changed the state: on all nodes, on one node, on all but
+ * one, or until a corrected machine is deployed. The checks are:
+ *
+ * <ul>
+ *   <li>Each execution and each loaded checkpoint agrees with the reference, and a machine that has
+ *       thrown is never called again.
+ *   <li>No command is skipped that a member had executed before the call, unless the operator has
+ *       named that member as down.
+ *   <li>A version rises only if each member has had it, and no command is chosen below the version
+ *       that it requires.
+ *   <li>A replica halts only for a fault of its own, for too old a machine, or because a skip has
+ *       left it no usable state.
+ *   <li>After the faults, each group that still has a majority serves, and its members have the
+ *       state of the reference.
+ * </ul>
+ *
+ * <p>The time of day does not jump. No scenario backs up a group that waits at a command, so none
+ * checks rule K6.
  */
 @NullMarked
 final class ReleasesRun {

@@ -18,6 +18,26 @@ import java.util.stream.Stream;
 /**
  * The script for the steps that end a group or a replica. An operator deletes groups and uses their
  * names again, and recovers healthy and lost groups. Machines fail on single nodes.
+ *
+ * <p>The steps run on five nodes, without other faults:
+ *
+ * <ul>
+ *   <li>Groups are deleted while their members hear of it late or are cut off, and each next group
+ *       gets the same name. After the call, the deleted group must answer nothing.
+ *   <li>A deletion times out, and is repeated. The repetition must wait for the member.
+ *   <li>The only member is cut off, and then drained. The name must be free, but the deletion may
+ *       succeed only when the member has returned.
+ *   <li>An operator recovers a healthy group, on a member that is cut off. The call must be
+ *       refused.
+ *   <li>The two newest replicas return after a recovery. They must answer nothing, and be set
+ *       aside.
+ *   <li>A majority is only cut off during a recovery, and acknowledges a value. Its replicas must
+ *       be closed when they hear of the recovery, and be set aside.
+ *   <li>A replica halts, or cannot be opened. It must be replaced and set aside.
+ *   <li>Its replacements fail too. The cluster must give up, and continue after a repair.
+ *   <li>The machine on the target of a move is late. The target may become a member only
+ *       afterwards.
+ * </ul>
  */
 final class RepairsRun {
 

@@ -34,6 +34,22 @@ import java.util.function.UnaryOperator;
 /**
  * The script for the senders of a managed cluster: clients and nodes. They meet slow machines,
  * large outputs, groups without a majority, the replacement of all nodes, and a second cluster.
+ *
+ * <p>The clients run their production code, with simulated connections in place of sockets and
+ * frames. The steps have no other faults:
+ *
+ * <ul>
+ *   <li>Machines take 2 to 3 s. Each query must run once, and each proposal must be sent once.
+ *   <li>Results are lost. Their requests must be repeated soon.
+ *   <li>Several groups return large outputs. A node must keep at most 16 MiB of them.
+ *   <li>Groups lose their majority, and get more requests than may wait. A client and a node must
+ *       still serve a healthy group.
+ *   <li>All nodes are replaced while the client is idle. Its next proposal must succeed.
+ *   <li>A second cluster gets the address of a retired node. The client must report it, and use it
+ *       only when it is told to.
+ *   <li>Small requests have {@link LargeResults}, which a member replays. Each node must keep its
+ *       bounds for the heap and free the bytes, and each sender must get all its results.
+ * </ul>
  */
 final class SendersRun {
 

@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
  * Each member is at a site of its own, or five members are at three sites. Proposals and
  * linearizable reads must take about one round trip on each member, at a low and at a high rate.
  * Rules A10, A11, R6 and Q11.
+ *
+ * <p>The round trips between the sites take 30 or 100 ms.
  */
 @NullMarked
 final class Sites {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The script for the placement by size. Each group has one replica on one of two small disks in the
  * same zone, and one on a large disk in another zone. Rules G16 to G19.
+ *
+ * <p>Groups grow, a disk fills up, a drain lacks room, and replicas are moved by hand. The groups
+ * must stay spread over the zones, no replica may move back, and the catalog must become silent.
  */
 @NullMarked
 final class SizesRun {

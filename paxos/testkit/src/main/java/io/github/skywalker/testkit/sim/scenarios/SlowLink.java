@@ -17,6 +17,9 @@ import org.jspecify.annotations.NullMarked;
  * A member catches up over links with limited bandwidth and endless queues. That must take little
  * more time and bytes than the data needs, and all groups must keep their masters. Then the member
  * proposes a burst of values, none of which may be sent twice. Rules A6, A9, C8, C9, L10 and N5.
+ *
+ * <p>A run fails if catching up takes more than {@link #MAX_TIME_FACTOR} times the time that the
+ * link needs for the data, or more than {@link #MAX_BYTES_FACTOR} times its bytes.
  */
 @NullMarked
 final class SlowLink {

@@ -21,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The script for small volumes, on which a write fails when they are full. Each seed plays one way
  * to fill them. No replica may end, and each refusal must have a remedy. Rules C13 to C18, H5.
+ *
+ * <p>A state of half a volume must keep working, and a full volume must take deletions.
  */
 @NullMarked
 final class VolumesRun {

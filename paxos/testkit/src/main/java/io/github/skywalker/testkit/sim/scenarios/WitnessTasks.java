@@ -10,7 +10,12 @@ import io.github.skywalker.testkit.sim.world.Script;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Drains and outages of the full nodes in a managed cluster with witnesses that has converged. */
+/**
+ * Drains and outages of the full nodes in a managed cluster with witnesses that has converged.
+ *
+ * <p>Each membership must have enough full members, also while all full nodes but one are drained.
+ * Then a zone fails, and all full members of a group fail.
+ */
 final class WitnessTasks {
   private static final int DRAIN_LEASES = 4;
 

@@ -27,6 +27,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The script for the places of masters and reads. Two zones are near each other, and a third one is
  * far from both. Each group has a replica in each zone. Rules N4 to N8.
+ *
+ * <p>Masters must avoid the far zone unless a group prefers it, be even across the other nodes, and
+ * come to rest. Clients must read in the nearest zone.
  */
 @NullMarked
 final class ZonesRun {

@@ -69,7 +69,11 @@ public enum Scenario {
   /** Distant members count votes and confirm reads, while masters and members change. */
   LEARNERS,
 
-  /** Node 3, and sometimes a node that joins, are witnesses; with faults of all kinds. */
+  /**
+   * Node 3, and sometimes a node that joins, are witnesses in static groups, under faults of all
+   * kinds except rollbacks, copies and forgeries. A witness must keep the values that a full member
+   * lacks, and that member must lead without the others.
+   */
   WITNESSES,
 
   /** Calls between distant members, with the default options; see {@code Sites}. */
@@ -91,7 +95,7 @@ public enum Scenario {
 
   /** A managed cluster whose nodes and groups come and go; see {@code ManagedRun}. */
   MANAGED,
-  /** A managed cluster in which groups often return to nodes that have removed them. */
+  /** Like {@link #MANAGED}, with frequent drains, so that groups return to former nodes. */
   RETURNS,
 
   /** Commands throw and are skipped, and nodes change their releases; see {@code ReleasesRun}. */
