@@ -26,6 +26,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Performs complete runs. With {@code -Plong} they take three minutes, or longer with {@code
  * -Dseconds=3600}.
+ *
+ * <p>The long runs include broken builds of the library, whose errors must be detected:
+ *
+ * <ul>
+ *   <li>A node replies before the sync.
+ *   <li>A node answers reads without asking a majority.
+ *   <li>A managed group executes repeated proposals.
+ *   <li>A client sends its newest proposal first.
+ *   <li>A client reports a cancellation without asking the group.
+ *   <li>A cluster does not call its join addresses.
+ *   <li>A replay in the ledger throws after an orderly restart.
+ * </ul>
  */
 @EnabledOnOs(OS.LINUX) // uses addresses 127.0.x.y, signals and /proc
 @Tag("real-time")

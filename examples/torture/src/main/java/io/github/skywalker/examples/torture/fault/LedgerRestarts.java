@@ -6,7 +6,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 
-/** Restarts the nodes of the ledger as its manual says: one at a time, and each with a close. */
+/**
+ * Restarts the nodes of the ledger as its manual says: one at a time, and each with a close.
+ *
+ * <p>A node must be stoppable within 120 s, and all tenants must then execute commands without it.
+ * The rollout leads from release 1.0 to 2.1.
+ */
 public record LedgerRestarts(Cluster cluster, LedgerService ledger, NodeRecovery recovery) {
 
   /** Restarts some nodes with their present releases. */

@@ -9,7 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Asks a node continuously whether it is master, and prints a {@link MasterReport} if it is. */
+/**
+ * Asks a node continuously whether it is master, and prints a {@link MasterReport} if it is.
+ *
+ * <p>A node of a static cluster is asked a thousand times per second, and a managed one a hundred
+ * times.
+ */
 final class MasterWatch {
 
   private static final int PERIOD_MILLIS = 1;

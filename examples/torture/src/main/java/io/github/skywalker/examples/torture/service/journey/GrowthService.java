@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * The servers of {@code journey server --join}. The cluster begins with one group, gets twice its
  * servers, and changes its number of groups all the time. The first change, and the last one, lead
  * to the number of groups of the run. With a {@link Conversion}, it begins as a static cluster.
+ *
+ * <p>The nodes compare their digests every 300 instances. In the end, all servers must report the
+ * same {@code CLUSTER SLOTS}, with three replicas for each range, and with all six servers.
  */
 public final class GrowthService implements ServerService {
 

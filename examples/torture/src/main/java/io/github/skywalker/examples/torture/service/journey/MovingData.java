@@ -19,7 +19,12 @@ import java.util.stream.Stream;
 
 /**
  * Data that must survive each resharding: strings in all slots, and hashes that are too large for
- * one batch and change while they move. Thread: one at a time.
+ * one batch and change while they move.
+ *
+ * <p>4,000 strings in 500 slots must keep their values. Four hashes of 600 kB, which a client
+ * changes all the time, must lose no write.
+ *
+ * <p>Thread: one at a time.
  */
 final class MovingData {
 

@@ -42,6 +42,9 @@ import java.util.stream.IntStream;
  * The servers of {@code ledger server}. The last node may be a witness instead. Each group is a
  * tenant with a replica on every node. The clients run in this process, so faults of the network do
  * not reach them.
+ *
+ * <p>The last server takes a checkpoint only after 25 times {@code --checkpoint-instances}, so that
+ * its starts replay many instances.
  */
 public final class LedgerService implements ServerService {
   private static final int DISK_MEBIBYTES = 1024;

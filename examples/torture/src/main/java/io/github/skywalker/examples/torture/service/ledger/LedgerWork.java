@@ -16,6 +16,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clients of the ledger beside those of the history. They begin while the tenants have version
  * 0. Those that need events wait for {@link #useNewVersion}.
+ *
+ * <p>The clients check these statements:
+ *
+ * <ul>
+ *   <li>Each tenant has 1,000 accounts for deposits and transfers, and 12,000 after the rollout.
+ *       Each reply and each final balance equals the books of the {@link Teller}. A command without
+ *       a reply takes effect once and completely, or not at all.
+ *   <li>Transfers between tenants are refused while a server has the old release. After the last
+ *       upgrade, all tenants rise by themselves, and accept them.
+ *   <li>Each tenant transfers money to the next one. A quarter of these {@link Transfers} name a
+ *       missing account or tenant, and are refunded. During the faults, the target has at least the
+ *       confirmed amounts, and at most the sent ones. In the end, no transfer is on its way, and
+ *       the sum is exact.
+ *   <li>In each of the last three {@link LedgerBackups}, all transfers end with the same sum.
+ *   <li>The events of the 12,000 accounts equal the changes in the books since the rise.
+ *   <li>Some {@link Visitors} close before their result. No two get the same balance. Each balance
+ *       counts at least the confirmed deposits, and at most also those with an unknown outcome.
+ *   <li>One {@link NamedConsumer} follows one tenant, and another one follows all. Each continues
+ *       between its last confirmed commit and its last attempt, and gets the same events as before.
+ *       In the end, the tenants have stored their newest positions for both.
+ * </ul>
  */
 public final class LedgerWork implements Background {
   private final LedgerService ledger;

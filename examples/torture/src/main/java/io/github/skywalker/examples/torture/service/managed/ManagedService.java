@@ -16,7 +16,14 @@ import java.util.SortedSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/** The processes of {@code torture node} as a managed cluster in three zones. */
+/**
+ * The processes of {@code torture node} as a managed cluster in three zones.
+ *
+ * <p>Each group has three replicas, and a node is replaced when it has been down for four leases.
+ * Three of four requests use the {@code Client} of a process, and the others use its node. The
+ * catalog keeps five members unless nodes are drained, so a node that is down stays in it if all
+ * running nodes are members.
+ */
 public final class ManagedService extends LibraryService {
   /** The number of zones. The first node of each zone has a join address. */
   public static final int ZONES = 3;

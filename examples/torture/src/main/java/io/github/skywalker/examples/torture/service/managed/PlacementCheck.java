@@ -18,6 +18,11 @@ import java.util.stream.Stream;
 /**
  * Checks that the placement of a cluster is final. Each method describes a flaw, and returns empty
  * if there is none.
+ *
+ * <p>The catalog must list exactly the running nodes. Each group must have a master, no move, and a
+ * voting replica in each zone; the catalog must have five. The numbers of replicas on the nodes of
+ * a zone may differ by at most one. Each node must hold the catalog and its own groups, and no
+ * others.
  */
 final class PlacementCheck {
   private static final int CATALOG_MEMBERS = 5;

@@ -21,7 +21,14 @@ import java.util.stream.Stream;
 
 /**
  * Senders with many proposals in flight, and the check that these are executed in order, at most
- * once, and as their fates say. Thread: any.
+ * once, and as their fates say.
+ *
+ * <p>Two senders propose sequences of up to 48 appends without waiting for the results. A quarter
+ * of the sequences have timeouts of at most 40 ms, so that cancellations race with executions.
+ * Proposals with the fate {@code APPLIED} must be present, and their callbacks in order. Those with
+ * the fate {@code NEVER} must be absent.
+ *
+ * <p>Thread: any.
  */
 final class Sequences {
   private static final int SENDERS = 2;
