@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures how long clients wait while 3 server processes with 1 group become 6 with 12. The class
- * runs only if it is named with {@code -Dtest}; docs/growing.md describes the method.
+ * runs only if it is named with {@code -Dtest}; docs/growing.md has the command and the results.
  */
 class ReshardMeasurement {
   private static final int KEYS = Integer.getInteger("keys", 1_000_000);

@@ -34,7 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures one server with growing data, and prints tables. The class runs only if it is named with
- * {@code -Dtest}; docs/storage.md describes the method.
+ * {@code -Dtest}; docs/storage.md has the command and the results.
+ *
+ * <p>The server has three groups, G1, and the launcher's settings of malloc.
+ *
+ * <ul>
+ *   <li>{@code keys} stores {@code -Dkeys=200000,2000000,20000000} keys with 100 random bytes, with
+ *       a heap of 1 GB. The last release gets up to {@code -DreleasedKeys=2000000}. It prints the
+ *       rates for random keys, the peak resident memory, the size of the databases, and the times
+ *       of a checkpoint and a restart.
+ *   <li>{@code oneSortedSet} stores {@code -Dmembers=20000000} members, with a heap of 512 MB. It
+ *       prints the time of ZRANK after a restart, with the files dropped from the page cache.
+ * </ul>
  */
 class SizeMeasurement {
   private static final String PRESENT = System.getProperty("java.class.path");

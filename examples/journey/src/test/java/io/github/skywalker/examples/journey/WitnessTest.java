@@ -36,7 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Follows witness.md: two servers and {@code skywalker witness}, all as processes. */
+/**
+ * Follows witness.md and upgrade.md: two servers and {@code skywalker witness}, all as processes.
+ */
 @Tag("extended")
 @Tag("real-time")
 class WitnessTest {

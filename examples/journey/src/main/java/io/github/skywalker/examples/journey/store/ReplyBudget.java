@@ -11,7 +11,12 @@ import java.util.Map;
  */
 final class ReplyBudget {
 
+  /**
+   * The room for all connections. One gets four fifths of the room that the others have left, which
+   * is the longest reply if it is alone.
+   */
   private static final long TOTAL_BYTES = DataLimits.REPLY_BYTES / 4L * 5;
+
   private static final long FORMAT_2_TOTAL_BYTES = 2L * DataLimits.REPLY_BYTES;
 
   private record Connection(int node, long id) {}

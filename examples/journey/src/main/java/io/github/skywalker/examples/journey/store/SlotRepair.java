@@ -18,6 +18,17 @@ import java.util.Optional;
  *
  * <p>The states must be those of one moment. Without a recovery, such states never need a step. A
  * step takes effect only if its group has not changed since that moment.
+ *
+ * <ul>
+ *   <li>If two groups own a slot, the group that has forgotten the move deletes its keys. No write
+ *       is lost.
+ *   <li>If the new group has forgotten that it has adopted its copy, it adopts the copy again. The
+ *       keys are as they were at the move.
+ *   <li>If the new group has forgotten its copy, the old group takes the slots back, and moves them
+ *       again. The keys are as they were at the move, without those that the old group has deleted.
+ *   <li>If no group has the keys, the group of the plan takes the empty slots, and the warning
+ *       contains {@code LOST}.
+ * </ul>
  */
 public final class SlotRepair {
 

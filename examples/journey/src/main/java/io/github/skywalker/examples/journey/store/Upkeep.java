@@ -27,8 +27,16 @@ public final class Upkeep implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
 
   private static final long SHORT_PAUSE_MILLIS = 10;
+
+  /** The usual time between two rounds, in which a master removes expired keys. */
   private static final long PAUSE_MILLIS = 200;
+
+  /**
+   * The time after which changes reach the files of RocksDB at the latest. A checkpoint and a stop
+   * write them too.
+   */
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** If a proposal removes at least this many expired keys, the next follows without a pause. */

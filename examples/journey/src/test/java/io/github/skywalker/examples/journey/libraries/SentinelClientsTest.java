@@ -54,6 +54,11 @@ import redis.clients.jedis.RedisSentinelClient;
 /**
  * Connects Jedis, Lettuce, Redisson, ioredis, redis-py, Predis and Sidekiq in Sentinel mode, and
  * Jedis through the HAProxy of the manual. Then kills the server that all of them use.
+ *
+ * <p>The test prints the failed requests of each client, and its longest time without a success.
+ * One cluster has {@code --members}, a password and Sentinel ports, and most clients first ask a
+ * server without a majority. The other has {@code --join}, a password, TLS and announced hosts, and
+ * runs without Redisson and Predis.
  */
 @Timeout(600)
 @Tag("real-time")

@@ -33,6 +33,30 @@ import org.junit.jupiter.api.io.TempDir;
  * other members, and to a server without a replica. Compares the replies, the published messages,
  * the data and the replicas. A run continues until each option of each command has succeeded on
  * each kind of server.
+ *
+ * <p>{@code COMMAND DOCS} of Redis supplies these options, and the test fails if 30 rounds do not
+ * cover them. SCRIPT KILL, CLUSTER REPLICAS and CLIENT TRACKING with REDIRECT get only errors. Of
+ * JOURNEY, only three reports are sent.
+ *
+ * <p>Each of the 16 databases has its own generator, whose pipelines run beside those of the
+ * others, in RESP2 or RESP3. Some commands run in a script or a transaction, and some have a
+ * missing, repeated or foreign word. Commands for several databases, the settings, the stored
+ * scripts or the connection run alone. The test also fails if a server logs an error.
+ *
+ * <p>Replies must be equal byte for byte, with these exceptions:
+ *
+ * <ul>
+ *   <li>Unordered replies are sorted, and random ones are compared by their size.
+ *   <li>Relative times may differ by 30 seconds, or by twice the time of the slowest pipeline.
+ *   <li>DUMP and descriptions of the server, such as INFO, are compared by their type, and syntax
+ *       errors in scripts by their line number.
+ *   <li>Redis can answer OBJECT REFCOUNT with 2 for a value that the same transaction has set.
+ *   <li>CLUSTER, SENTINEL and other commands that a single Redis refuses are not compared.
+ * </ul>
+ *
+ * <p>{@code -Dcommands} is the least number of commands: 0, or 1,000,000 in the long test. {@code
+ * -Dseed} selects the commands, and the run ends at {@code -Ddifferences} differences. Both are 1
+ * by default.
  */
 @Tag("real-time")
 class ClusterComparisonTest {

@@ -27,7 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends the same commands to redis-server 7.0 and to journey, and compares the replies. */
+/**
+ * Sends the same commands to redis-server 7.0 and to journey, and compares the replies.
+ *
+ * <p>Generated commands, generated scripts and a list of scripts run on one database, with small
+ * and large caches, and on one server with {@code --members}. The times in streams are compared
+ * approximately, and the numbers of their radix trees not at all.
+ */
 @Tag("extended")
 @Tag("real-time")
 class RedisComparisonTest {

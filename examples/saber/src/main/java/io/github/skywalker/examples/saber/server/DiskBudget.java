@@ -10,7 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Fits the log of a node into a small volume. The defaults of the library need a large one. */
+/**
+ * Fits the log of a node into a small volume. The defaults of the library need a large one.
+ *
+ * <p>With less than {@link #LARGE}, a file of the log has 8 MiB instead of 64 MiB, or more if it
+ * must hold two large requests. A checkpoint is taken after an eighth of the space, and the node
+ * pauses when less than a fifth is free. Both amounts are otherwise 256 MiB.
+ */
 final class DiskBudget {
 
   /** With this much space, the defaults leave room for a reserve and several segments. */

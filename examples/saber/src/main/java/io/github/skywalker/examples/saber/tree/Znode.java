@@ -36,9 +36,21 @@ public record Znode(
   static final long PERSISTENT = 0;
   static final long CONTAINER = Long.MIN_VALUE;
 
+  /**
+   * The bytes that a node counts besides its data and its path. A path that is not ASCII counts
+   * twice.
+   */
   private static final int NODE_BYTES = 260;
+
+  /**
+   * The bytes that an entry counts besides twice the length of its id. The open ACL counts nothing.
+   */
   private static final int ACL_ENTRY_BYTES = 160;
+
+  /** The further bytes of a node that is not a plain persistent one. */
   private static final int INDEX_BYTES = 40;
+
+  /** Longer data counts twice. */
   private static final int LARGE_DATA = 128 << 10;
 
   static Znode created(

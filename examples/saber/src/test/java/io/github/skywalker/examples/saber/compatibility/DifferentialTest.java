@@ -33,7 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends the same requests to Apache ZooKeeper and to saber, and compares all frames. */
+/**
+ * Sends the same requests to Apache ZooKeeper and to saber, and compares all frames.
+ *
+ * <p>Times are ignored, and zxids are compared by their order. {@code -Dseeds=N} runs more
+ * requests.
+ */
 @Tag("real-time")
 class DifferentialTest {
 

@@ -31,7 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** Runs two brokers of Apache Kafka in ZooKeeper mode on three processes of saber. */
+/**
+ * Runs two brokers of Apache Kafka in ZooKeeper mode on three processes of saber.
+ *
+ * <p>The brokers create topics and elect a controller while the master is killed, its volume is
+ * emptied, and a second server is killed.
+ */
 @Tag("extended")
 @Tag("real-time")
 class KafkaTest {

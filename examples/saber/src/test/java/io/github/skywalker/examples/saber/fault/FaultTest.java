@@ -34,7 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs ZooKeeper's client and Curator against three processes, while one of them fails. */
+/**
+ * Runs ZooKeeper's client and Curator against three processes, while one of them fails.
+ *
+ * <p>The master is killed, paused or disconnected. The checker of the torture test judges the
+ * history of ZooKeeper's client. {@code -Drounds=N} runs more rounds, and also causes faults on the
+ * other servers.
+ */
 @Tag("extended")
 @Tag("real-time")
 class FaultTest {

@@ -5,7 +5,10 @@ package io.github.skywalker.examples.journey.server.managed;
  * moment. The time rises only if the move would otherwise never end. Not thread-safe.
  */
 final class FreezeLimit {
+
+  /** The longest freeze of a move that makes progress. */
   private static final long USUAL_MILLIS = 400;
+
   private static final long MAX_MILLIS = 60_000;
 
   /** The time doubles after this many freezes that have not reduced the backlog. */

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The target adopts the slots, and the source deletes their keys.
  * </ol>
  *
+ * <p>A freeze lasts for at least four entries in the logs. Its time is logged at the level DEBUG.
+ *
  * <p>The next master begins a new attempt after a crash before step 4, and otherwise repeats step
  * 5. Both groups ignore the steps of an earlier attempt. Thread: one of the {@link Resharder}.
  */

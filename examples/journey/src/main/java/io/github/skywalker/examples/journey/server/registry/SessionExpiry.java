@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class SessionExpiry {
   private static final Logger log = LoggerFactory.getLogger(SessionExpiry.class);
 
+  /** The silence of a server after which its session is marked as suspected. */
   private static final long SUSPECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** The further silence after which a suspected session ends, with its subscribers and moves. */
   private static final long EXPIRE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** One state of a session whose server does not answer. */
