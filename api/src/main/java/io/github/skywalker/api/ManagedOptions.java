@@ -174,6 +174,17 @@ public final class ManagedOptions {
   }
 
   /**
+   * Decides which client may do what in which group. {@link #clientsMaySubscribe} and {@link
+   * #clientsMayCreate} apply in addition. Only a node with a policy accepts a certificate that has
+   * a {@linkplain TlsOptions#clientUri(String, String) name} in place of the common URI of clients.
+   *
+   * <p>Default: none, so that each client may use all groups.
+   */
+  public Optional<ClientPolicy> clientPolicy() {
+    return Optional.ofNullable(values.clientPolicy);
+  }
+
+  /**
    * The size of the largest proposal or question of a client, in bytes.
    *
    * <p>Default: 1 MiB, like {@link GroupOptions#maxProposalBytes}, which applies too.
@@ -201,6 +212,7 @@ public final class ManagedOptions {
     private int maxClients;
     private boolean clientsMaySubscribe;
     private SortedMap<String, Integer> clientsMayCreate = new TreeMap<>();
+    private @Nullable ClientPolicy clientPolicy;
     private int maxClientValueBytes = 1 << 20;
 
     private Builder() {}
@@ -294,6 +306,12 @@ public final class ManagedOptions {
     /** Sets {@link ManagedOptions#maxClients}: at least 0. */
     public Builder maxClients(int count) {
       this.maxClients = Checks.atLeast("ManagedOptions.maxClients", count, 0);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#clientPolicy}. */
+    public Builder clientPolicy(ClientPolicy policy) {
+      this.clientPolicy = Objects.requireNonNull(policy, "ManagedOptions.clientPolicy");
       return this;
     }
 

@@ -27,7 +27,8 @@ public enum Status {
   UNAVAILABLE(Fate.NEVER, Retry.ELSEWHERE),
   /**
    * The membership or the master has another version than the one that the caller required, or the
-   * request does not fit the machines or the type of the group.
+   * request does not fit the machines or the type of the group, or the {@link ClientPolicy} has
+   * refused it.
    */
   CONFLICT(Fate.NEVER, Retry.NEVER),
   /** Too many proposals or reads are waiting on this node. Try again later, at a lower rate. */

@@ -121,11 +121,24 @@ public record TlsOptions(
     return clusterUri(clusterName) + "/client";
   }
 
+  /**
+   * Returns the URI for the certificate of a client with a name, which a {@link ClientPolicy}
+   * receives. The name is encoded like that of the cluster.
+   *
+   * @return for example {@code skywalker://orders/client/tenant-7}
+   * @throws IllegalArgumentException if the name is not valid for {@link Catalog#checkName}
+   */
+  public static String clientUri(String clusterName, String clientName) {
+    return clientUri(clusterName)
+        + "/"
+        + encode(Catalog.checkName("the name of a client", clientName));
+  }
+
   private static String clusterUri(String clusterName) {
-    String authority =
-        URLEncoder.encode(clusterName, StandardCharsets.UTF_8)
-            .replace("+", "%20")
-            .replace("*", "%2A");
-    return "skywalker://" + authority;
+    return "skywalker://" + encode(clusterName);
+  }
+
+  private static String encode(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20").replace("*", "%2A");
   }
 }

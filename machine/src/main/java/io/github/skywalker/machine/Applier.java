@@ -6,6 +6,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
@@ -465,7 +466,7 @@ public final class Applier {
               + " at instance "
               + instance
               + " was not loaded: "
-              + fault,
+              + ExceptionText.quote(fault),
           fault);
       return false;
     } finally {
@@ -550,7 +551,10 @@ public final class Applier {
     } catch (StateMachines.ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
     } catch (RuntimeException fault) {
-      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
+      fail(
+          instance,
+          "instance " + instance + " cannot be applied: " + ExceptionText.quote(fault),
+          fault);
     }
     if (stopped) {
       feed().abandon();

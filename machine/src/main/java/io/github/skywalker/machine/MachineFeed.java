@@ -8,6 +8,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -225,7 +226,8 @@ public final class MachineFeed {
         requireNonNull(machine).discardStoredState();
       } catch (IOException | RuntimeException failed) {
         throw new ExecutionFailedException(
-            "machine " + id + " cannot discard its stored state: " + failed, failed);
+            "machine " + id + " cannot discard its stored state: " + ExceptionText.quote(failed),
+            failed);
       } finally {
         calls.end();
       }

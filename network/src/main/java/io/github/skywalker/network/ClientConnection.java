@@ -52,6 +52,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     }
 
     @Override
+    public String clientName() {
+      return certifiedName;
+    }
+
+    @Override
     public long owner() {
       return owner;
     }
@@ -75,6 +80,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
   private final Channel channel;
   private final String name;
+  private final String certifiedName;
   private final long owner;
   private final Visitors visitors;
   private final Reporter reporter;
@@ -89,6 +95,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   ClientConnection(
       Channel channel,
       String name,
+      String certifiedName,
       Visitors visitors,
       Reporter reporter,
       Clock clock,
@@ -96,6 +103,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
       long maxOutgoingBytes) {
     this.channel = channel;
     this.name = name;
+    this.certifiedName = certifiedName;
     this.owner = ownerOf(channel);
     this.visitors = visitors;
     this.reporter = reporter;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientConnections {
   private final ConnectionLoops loops;
   private final int maxClients;
+  private final boolean hasPolicy;
   private final int maxValueBytes;
   private final long maxOutgoingBytes;
   private final int stallMillis;
@@ -26,6 +27,7 @@ final class ClientConnections {
     this.loops = loops;
     this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);
     this.maxValueBytes = options.managed().map(ManagedOptions::maxClientValueBytes).orElse(0);
+    this.hasPolicy = options.managed().flatMap(ManagedOptions::clientPolicy).isPresent();
     this.maxOutgoingBytes = options.maxOutgoingBytes();
     this.stallMillis = timeouts.stallMillis();
     this.reporter = reporter;
@@ -41,6 +43,10 @@ final class ClientConnections {
         : "the limit of " + maxClients + " clients is reached (ManagedOptions.maxClients)";
   }
 
+  boolean hasPolicy() {
+    return hasPolicy;
+  }
+
   int maxValueBytes() {
     return maxValueBytes;
   }
@@ -51,10 +57,22 @@ final class ClientConnections {
    * @param answer sends the last message of the handshake, on the loop of the connection
    */
   void add(
-      Channel channel, ChannelHandler greeter, String name, Visitors visitors, Runnable answer) {
+      Channel channel,
+      ChannelHandler greeter,
+      String name,
+      String certifiedName,
+      Visitors visitors,
+      Runnable answer) {
     ClientConnection client =
         new ClientConnection(
-            channel, name, visitors, reporter, Clock.SYSTEM, maxValueBytes, maxOutgoingBytes);
+            channel,
+            name,
+            certifiedName,
+            visitors,
+            reporter,
+            Clock.SYSTEM,
+            maxValueBytes,
+            maxOutgoingBytes);
     channel.pipeline().replace(greeter, "client", client);
     FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
     frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);

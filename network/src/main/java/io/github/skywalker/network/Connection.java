@@ -155,12 +155,19 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     return tls == null ? null : tls.flaw(channel(), node);
   }
 
-  /** Like {@link #flawOfCertificate}, for a client, or for a node whose id does not matter. */
-  final @Nullable String flawOfVisitorCertificate(boolean isClient) {
-    if (tls == null) {
-      return null;
-    }
-    return isClient ? tls.flawOfClient(channel()) : tls.flawOfAnyNode(channel());
+  /** Like {@link #flawOfCertificate}, for a node whose id does not matter. */
+  final @Nullable String flawOfVisitorCertificate() {
+    return tls == null ? null : tls.flawOfAnyNode(channel());
+  }
+
+  /** Like {@link #flawOfCertificate}, for a client. */
+  final @Nullable String flawOfClientCertificate(boolean hasPolicy) {
+    return tls == null ? null : tls.flawOfClient(channel(), hasPolicy);
+  }
+
+  /** Returns the name of an accepted client for the policy; empty if it has none. */
+  final String nameOfClient() {
+    return tls == null ? "" : tls.nameOfClient(channel());
   }
 
   /** Completes the handshake. From now on, frames are accepted. */

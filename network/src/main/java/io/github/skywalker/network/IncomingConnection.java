@@ -100,7 +100,10 @@ final class IncomingConnection extends Connection {
     ClientConnections clients = incomingConnections.clients();
     String flaw = handshake().flawOfProgram(hello);
     if (flaw == null) {
-      flaw = flawOfVisitorCertificate(hello.getClient());
+      flaw =
+          hello.getClient()
+              ? flawOfClientCertificate(clients.hasPolicy())
+              : flawOfVisitorCertificate();
     }
     if (flaw == null && hello.getClient()) {
       flaw = clients.refusal();
@@ -128,7 +131,8 @@ final class IncomingConnection extends Connection {
       open();
       incomingConnections.ended(this, null);
       String name = peerName().replace("a connection", "a client");
-      clients.add(channel(), this, name, visitors, () -> send(answer));
+      String certifiedName = clients.hasPolicy() ? nameOfClient() : "";
+      clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
     } else {
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), answer))

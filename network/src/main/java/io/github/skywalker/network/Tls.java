@@ -23,7 +23,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,6 +72,7 @@ final class Tls implements AutoCloseable {
   private final TlsProvider engines;
   private final @Nullable Path certificate;
   private final String clusterName;
+  private final ClientNames clientNames;
   private final IntUnaryOperator certifiedId;
 
   /** The certificate of this program must contain one of these. */
@@ -97,6 +98,7 @@ final class Tls implements AutoCloseable {
     this.engines = read == null ? requireNonNull(provider) : (client, peer) -> read.engine(client);
     this.certificate = where == null ? null : where.certificate();
     this.clusterName = clusterName;
+    this.clientNames = new ClientNames(clusterName);
     this.certifiedId = where == null ? IntUnaryOperator.identity() : where.certifiedId();
     this.ownUris = ownUris;
     this.isManaged = isManaged;
@@ -167,7 +169,9 @@ final class Tls implements AutoCloseable {
   }
 
   private boolean isOwnCertificate() {
-    return files == null || !Collections.disjoint(TlsFiles.uris(files.certificate()), ownUris);
+    return files == null
+        || TlsFiles.uris(files.certificate()).stream()
+            .anyMatch(isClient() ? clientNames::isOfClient : ownUris::contains);
   }
 
   private String wrongCertificate() {
@@ -263,10 +267,30 @@ final class Tls implements AutoCloseable {
   }
 
   /** Like {@link #flaw}, for a client. */
-  @Nullable String flawOfClient(Channel channel) {
-    return files == null
-        ? "this node takes no clients"
-        : flaw(channel, TlsOptions.clientUri(clusterName)::equals, "a client");
+  @Nullable String flawOfClient(Channel channel, boolean hasPolicy) {
+    if (files == null) {
+      return "this node takes no clients";
+    }
+    String flaw = flaw(channel, clientNames::isOfClient, "a client");
+    return flaw != null ? flaw : clientNames.flaw(urisOf(channel), hasPolicy);
+  }
+
+  /** Returns the name of a client without a {@linkplain #flawOfClient flaw}; empty for none. */
+  String nameOfClient(Channel channel) {
+    return clientNames.nameIn(urisOf(channel));
+  }
+
+  private static Collection<String> urisOf(Channel channel) {
+    try {
+      return TlsFiles.uris(certificateOf(channel));
+    } catch (SSLPeerUnverifiedException none) {
+      throw new IllegalStateException("The certificate was checked before", none);
+    }
+  }
+
+  private static X509Certificate certificateOf(Channel channel) throws SSLPeerUnverifiedException {
+    SslHandler handler = channel.pipeline().get(SslHandler.class);
+    return (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
   }
 
   private @Nullable String flaw(Channel channel, Predicate<String> accepted, String expected) {
@@ -274,9 +298,7 @@ final class Tls implements AutoCloseable {
       return null;
     }
     try {
-      SslHandler handler = channel.pipeline().get(SslHandler.class);
-      X509Certificate certificate =
-          (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
+      X509Certificate certificate = certificateOf(channel);
       // If a connection resumes an earlier session, TLS does not check the certificate again.
       certificate.checkValidity();
       return TlsFiles.uris(certificate).stream().anyMatch(accepted)

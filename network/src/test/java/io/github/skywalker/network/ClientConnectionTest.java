@@ -73,6 +73,7 @@ final class ClientConnectionTest {
             new ClientConnection(
                 channel,
                 "a client",
+                "",
                 node,
                 new Reporter(new NodeObserver() {}),
                 () -> now,

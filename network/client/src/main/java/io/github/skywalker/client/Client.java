@@ -237,7 +237,8 @@ public final class Client implements AutoCloseable {
 
     /**
      * Sets the files for TLS, which is required if the nodes use it. The certificate must contain
-     * {@link TlsOptions#clientUri}. Default: no TLS.
+     * {@link TlsOptions#clientUri(String)}, or a {@linkplain TlsOptions#clientUri(String, String)
+     * name}. Default: no TLS.
      */
     public Builder tls(TlsOptions files) {
       this.tls = files;

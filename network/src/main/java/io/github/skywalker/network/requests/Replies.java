@@ -29,6 +29,24 @@ public final class Replies {
     return to(request, GroupReply.Kind.REFUSED).setStatus(status.name()).setDetail(detail).build();
   }
 
+  /**
+   * Returns the reply to a request of a session that the policy refuses. A refusal of the usual
+   * kind would be followed by a cancellation, which the client may not write either. With this
+   * kind, clients of version 0.4.0 end the session too.
+   */
+  public static GroupReply denial(GroupRequest request, String detail) {
+    return to(request, GroupReply.Kind.NO_GROUP)
+        .setStatus(Status.CONFLICT.name())
+        .setDetail(detail)
+        .setFurther(Runs.count(request) - 1)
+        .build();
+  }
+
+  /** Whether a reply of the kind {@code NO_GROUP} is a {@link #denial}. */
+  static boolean isDenial(GroupReply reply) {
+    return reply.getStatus().equals(Status.CONFLICT.name());
+  }
+
   /** Returns the refusal of a request whose value is too large; null if it is not. */
   public static @Nullable GroupReply tooLarge(GroupRequest request, int maxBytes, String option) {
     int bytes = request.getValue().size();

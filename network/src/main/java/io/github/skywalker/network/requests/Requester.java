@@ -7,6 +7,11 @@ public interface Requester {
   /** Whether the sender is a client, which may use only the groups of the application. */
   boolean isClient();
 
+  /** The name in the certificate of a client, for the policy; empty if there is none. */
+  default String clientName() {
+    return "";
+  }
+
   /**
    * Identifies the connection of a client: its host in the high 32 bits, and its port in the
    * others. 0 for a node.

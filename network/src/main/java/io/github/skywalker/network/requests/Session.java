@@ -73,6 +73,15 @@ final class Session<T> {
   private long answeredUpTo;
   private long nextSequence;
   private long repliedAt;
+
+  /** The highest sequence number that an earlier attempt has sent. */
+  private long repeatedUpTo;
+
+  /**
+   * The first request of the present attempt that the policy has refused; null if there is none.
+   */
+  private @Nullable GroupReply denial;
+
   private long sentBytes;
 
   /** The most proposals in {@link #sent}. It is 1 after a failure, and grows with each reply. */
@@ -217,10 +226,12 @@ final class Session<T> {
     phase = phase == Phase.OPENING ? Phase.TO_OPEN : phase;
     if (!sent.isEmpty()) {
       abandoned.add(sentTo, sent.getFirst().sequence, sent.getLast().sequence);
+      repeatedUpTo = Math.max(repeatedUpTo, sent.getLast().sequence);
     }
     while (!sent.isEmpty()) {
       toRepeat.addFirst(sent.removeLast());
     }
+    denial = null;
     sentBytes = 0;
     window = 1;
   }
@@ -245,10 +256,16 @@ final class Session<T> {
                   "the session with "
                       + key
                       + " has expired, so it is unknown whether the proposal was executed"));
-      case NO_GROUP ->
+      case NO_GROUP -> {
+        if (!Replies.isDenial(reply)) {
           end(
               ProposeResult.of(Status.STOPPED, key + " was deleted"),
               ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
+        } else if (denial == null && attempts.isPresent(reply)) {
+          denial = reply;
+          endIfDenied();
+        }
+      }
       case REFUSED -> refused(reply, now);
       case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> {
         if (attempts.isPresent(reply)) {
@@ -283,6 +300,7 @@ final class Session<T> {
       group = reply.getGroup();
       answeredUpTo = 0;
       nextSequence = 1;
+      repeatedUpTo = 0;
       abandoned.clear();
       repliedAt = now;
       window = MAX_WINDOW;
@@ -325,9 +343,27 @@ final class Session<T> {
       oldest = oldest();
     }
     repliedAt = now;
+    endIfDenied();
     if (attempts.succeeded(from, reply, now)) {
       rewind();
     }
+  }
+
+  /**
+   * Ends the session when the proposals before a denied one are answered. The later ones can never
+   * be executed without it. Rule Q14.
+   */
+  private void endIfDenied() {
+    Proposal oldest = oldest();
+    if (denial == null || (oldest != null && oldest.sequence < denial.getSequence())) {
+      return;
+    }
+    ProposeResult refused = ProposeResult.of(Status.CONFLICT, denial.getDetail());
+    ProposeResult unknown =
+        ProposeResult.of(
+            Status.TIMEOUT,
+            "it is unknown whether an earlier attempt was executed, and now " + denial.getDetail());
+    end(denial.getSequence() <= repeatedUpTo ? unknown : refused, refused);
   }
 
   /** Cancels a refused proposal. An earlier attempt may have been accepted by another node. */

@@ -264,7 +264,9 @@ final class WatchLine {
             : result(additions < 0 ? Result.Kind.ELSEWHERE : Result.Kind.EVENTS, "");
       }
       WatchedGroups.Place place = server.groups.find(wanted, from);
-      if (place.isGone()) {
+      if (place.refusal() != null) {
+        return result(Result.Kind.REFUSED, place.refusal());
+      } else if (place.isGone()) {
         return result(Result.Kind.NO_GROUP, "the group was deleted");
       }
       Group group = place.replica();

@@ -14,8 +14,21 @@ public interface WatchedGroups {
    * @param replica null if this node cannot serve the watch
    * @param isGone whether the group no longer exists
    * @param better a node that serves it better; null if none is known
+   * @param refusal the reason why the subscriber may not follow the group; null if it may
    */
-  record Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
+  record Place(
+      @Nullable Group replica, boolean isGone, @Nullable Member better, @Nullable String refusal) {
+
+    /** Creates the place of a watch that is allowed. */
+    public Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
+      this(replica, isGone, better, null);
+    }
+
+    /** Returns the place of a watch that the policy refuses. */
+    public static Place refused(String why) {
+      return new Place(null, false, null, why);
+    }
+
     /** Returns the place of a static group, which is null if it is not open. */
     public static Place ofStatic(@Nullable Group group) {
       return new Place(

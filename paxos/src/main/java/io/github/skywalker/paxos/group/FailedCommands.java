@@ -12,6 +12,7 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
+import io.github.skywalker.util.ExceptionText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,7 +117,11 @@ public final class FailedCommands {
     }
     return answer.getState() == MachinesTold.State.RUNNING
         ? new Replica(node, State.BEHIND, List.of(), applied)
-        : new Replica(node, State.DOWN, List.of(), "it has stopped: " + answer.getDetail());
+        : new Replica(
+            node,
+            State.DOWN,
+            List.of(),
+            "it has stopped: " + ExceptionText.quote(answer.getDetail()));
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
@@ -261,7 +262,7 @@ final class RebuildSteps {
             } catch (Exception | Error failed) {
               MemoryAlarm.check(failed);
               log.error("Group {}: a step of its repair has failed.", group, failed);
-              end(failure.apply(failed.toString()));
+              end(failure.apply(ExceptionText.quote(failed)));
             }
           });
     }

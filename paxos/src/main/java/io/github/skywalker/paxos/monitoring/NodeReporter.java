@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -144,7 +145,7 @@ public final class NodeReporter {
     };
   }
 
-  /** Returns the groups that match a search. */
+  /** Returns the groups that match a search. A search needs no token, so it finds no messages. */
   private List<ReadOnlyGroup> find(String search, Map<Integer, String> reasons) {
     String wanted = search.strip().toLowerCase(Locale.ROOT);
     List<ReadOnlyGroup> found = new ArrayList<>(groups);
@@ -153,7 +154,10 @@ public final class NodeReporter {
           group -> !wanted.isEmpty() && !Integer.toString(group.id()).startsWith(wanted));
     } else {
       found.removeIf(
-          group -> !reasons.getOrDefault(group.id(), "").toLowerCase(Locale.ROOT).contains(wanted));
+          group ->
+              !ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), ""))
+                  .toLowerCase(Locale.ROOT)
+                  .contains(wanted));
     }
     return found;
   }
@@ -171,11 +175,7 @@ public final class NodeReporter {
         shorten(problem));
   }
 
-  /** Omits the middle, because the instance and the advice follow the message of an exception. */
   private static String shorten(String text) {
-    int half = MAX_TEXT / 2;
-    return text.length() <= MAX_TEXT
-        ? text
-        : text.substring(0, half) + " … " + text.substring(text.length() - half);
+    return ExceptionText.shorten(text, MAX_TEXT);
   }
 }

@@ -7,6 +7,7 @@ import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.ExceptionText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -88,14 +89,18 @@ final class CommandOperations {
             .with("group", found.group())
             .with("instance", found.instance())
             .with("machine", found.machineId())
-            .with("exception", found.exception()));
+            .with("exception", ExceptionText.quote(found.exception())));
     found.commands().forEach(command -> rows.add(row(command)));
     for (FailedCommand.Replica replica : found.replicas()) {
       rows.add(
           new Row()
               .with("node", replica.nodeId())
               .with("state", replica.state().name().toLowerCase(Locale.ROOT))
-              .with("detail", replica.detail()));
+              .with(
+                  "detail",
+                  replica.state() == FailedCommand.State.FAILED
+                      ? ExceptionText.quote(replica.detail())
+                      : replica.detail()));
     }
     return rows;
   }

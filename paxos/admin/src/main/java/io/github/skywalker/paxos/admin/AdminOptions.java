@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  *     addition to IP addresses, {@code localhost}, the name in {@code address} and that of the
  *     node. Requests for other names are refused, because a web page could have caused them.
  * @param tls the certificate with which the server speaks HTTPS; null for HTTP
+ * @param tokenFile the file whose first line replaces the token when it changes; null if the token
+ *     is fixed
  */
 public record AdminOptions(
     InetSocketAddress address,
     @Nullable String token,
     Set<String> hostNames,
-    @Nullable TlsOptions tls) {
+    @Nullable TlsOptions tls,
+    @Nullable Path tokenFile) {
 
   private static final int MIN_TOKEN = 16;
   private static final int MAX_TOKEN = 200;
@@ -61,6 +64,15 @@ public record AdminOptions(
     hostNames = Set.copyOf(hostNames);
   }
 
+  /** Creates options with a fixed token. */
+  public AdminOptions(
+      InetSocketAddress address,
+      @Nullable String token,
+      Set<String> hostNames,
+      @Nullable TlsOptions tls) {
+    this(address, token, hostNames, tls, null);
+  }
+
   /** Creates options without TLS. */
   public AdminOptions(InetSocketAddress address, @Nullable String token, Set<String> hostNames) {
     this(address, token, hostNames, null);
@@ -82,13 +94,15 @@ public record AdminOptions(
   }
 
   /**
-   * Returns these options with the token in the first line of a file.
+   * Returns these options with the token in the first line of a file. The server reads the file
+   * again for each request with a token, so a new token needs no restart.
    *
    * @throws IOException if the file cannot be read, or has no valid token; the message names it
    */
   public AdminOptions withTokenFile(Path file) throws IOException {
     try (var lines = Files.lines(file)) {
-      return withToken(lines.findFirst().orElse("").strip());
+      String first = lines.findFirst().orElse("").replace("\uFEFF", "").strip();
+      return new AdminOptions(address, first, hostNames, tls, file);
     } catch (IllegalArgumentException invalid) {
       throw new IOException(file + ": " + invalid.getMessage(), invalid);
     } catch (UncheckedIOException unreadable) {
@@ -98,7 +112,7 @@ public record AdminOptions(
 
   /** Returns these options with further names of the server, such as that of a proxy. */
   public AdminOptions withHostNames(Collection<String> names) {
-    return new AdminOptions(address, token, Set.copyOf(names), tls);
+    return new AdminOptions(address, token, Set.copyOf(names), tls, tokenFile);
   }
 
   /**
@@ -107,7 +121,7 @@ public record AdminOptions(
    * seconds.
    */
   public AdminOptions withTls(TlsOptions files) {
-    return new AdminOptions(address, token, hostNames, files);
+    return new AdminOptions(address, token, hostNames, files, tokenFile);
   }
 
   /** Returns the options without the token. */

@@ -83,8 +83,8 @@ public final class AdminServer implements AutoCloseable {
     try {
       TlsFiles tls = options.tls() == null ? null : readAndRefresh(options.tls(), loop);
       RequestGuard guard = new RequestGuard(options, node.self().host());
-      ClusterWatch watch = new ClusterWatch(node, guard.hasToken(), loop.next());
-      Routes routes = new Routes(node, guard, watch);
+      ClusterWatch watch = new ClusterWatch(node, options.token() != null, loop.next());
+      Routes routes = new Routes(node, guard, new Token(options), watch);
       ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
       var bound =
           new ServerBootstrap()

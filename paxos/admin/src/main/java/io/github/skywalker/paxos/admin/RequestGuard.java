@@ -3,17 +3,13 @@ package io.github.skywalker.paxos.admin;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests that a web page of another site makes in the browser of a user, and actions
- * without the token.
+ * Refuses requests that a web page of another site makes in the browser of a user.
  *
  * <p>Such a page can send requests to any address that the browser reaches. It cannot change the
  * headers that are checked here:
@@ -26,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestGuard {
 
-  private static final String BEARER = "Bearer ";
-
   private final Set<String> names = new HashSet<>();
-  private final @Nullable String token;
 
   /**
    * Creates a guard.
@@ -41,12 +34,6 @@ final class RequestGuard {
     names.add(nodeHost.toLowerCase(Locale.ROOT));
     names.add(options.address().getHostString().toLowerCase(Locale.ROOT));
     options.hostNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
-    this.token = options.token();
-  }
-
-  /** Whether actions are possible at all. */
-  boolean hasToken() {
-    return token != null;
   }
 
   /** Returns the reason for refusing a request by the name of the server that it contains. */
@@ -81,18 +68,5 @@ final class RequestGuard {
     return names.contains(name)
         || NetUtil.isValidIpV4Address(name)
         || NetUtil.isValidIpV6Address(name);
-  }
-
-  /** Returns the reason for refusing an action; empty if the request has the token. */
-  Optional<String> actionRefusal(HttpHeaders headers) {
-    if (token == null) {
-      return Optional.of("Actions are off, because this server was started without a token.");
-    }
-    String given = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-    boolean isRight =
-        MessageDigest.isEqual(
-            given.getBytes(StandardCharsets.UTF_8),
-            (BEARER + token).getBytes(StandardCharsets.UTF_8));
-    return isRight ? Optional.empty() : Optional.of("The token is missing or wrong.");
   }
 }

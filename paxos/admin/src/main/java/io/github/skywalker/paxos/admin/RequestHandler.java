@@ -10,7 +10,9 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +92,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     context.channel().config().setAutoRead(false); // There is only one request.
     var unused =
         routes
-            .answer(request)
+            .answer(request, caller(context))
             .thenAcceptAsync(response -> write(context, response), context.executor());
+  }
+
+  private static String caller(ChannelHandlerContext context) {
+    return context.channel().remoteAddress() instanceof InetSocketAddress address
+        ? NetUtil.toAddressString(address.getAddress())
+        : "an unknown address";
   }
 
   private void write(ChannelHandlerContext context, Response response) {

@@ -14,6 +14,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.metrics.NodeMetrics;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -30,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,8 @@ final class Routes {
 
   private final Node node;
   private final RequestGuard guard;
+  private final Token token;
+  private final AuditLog audit;
   private final ClusterWatch watch;
   private final Probes probes;
   private final OperationRoutes operations;
@@ -63,9 +67,11 @@ final class Routes {
   /** The files of the page, by their paths. */
   private final Map<String, Response> files;
 
-  Routes(Node node, RequestGuard guard, ClusterWatch watch) throws IOException {
+  Routes(Node node, RequestGuard guard, Token token, ClusterWatch watch) throws IOException {
     this.node = node;
     this.guard = guard;
+    this.token = token;
+    this.audit = new AuditLog(node.self().nodeId(), System::nanoTime);
     this.watch = watch;
     this.probes = new Probes(node);
     this.operations = new OperationRoutes(node);
@@ -100,9 +106,17 @@ final class Routes {
   }
 
   /** Returns the answer to a request. The future never fails. */
-  CompletableFuture<Response> answer(FullHttpRequest request) {
+  CompletableFuture<Response> answer(FullHttpRequest request, String caller) {
+    Token.Given given = token.check(request.headers());
+    UnaryOperator<String> exceptions =
+        given == Token.Given.RIGHT ? MachineExceptions::show : MachineExceptions::hide;
+    return answer(request, caller, given).thenApply(response -> response.withTexts(exceptions));
+  }
+
+  private CompletableFuture<Response> answer(
+      FullHttpRequest request, String caller, Token.Given given) {
     try {
-      return route(request).exceptionally(Routes::failed);
+      return route(request, caller, given).exceptionally(Routes::failed);
     } catch (IllegalArgumentException malformed) {
       return refuse(request, BAD_REQUEST, String.valueOf(malformed.getMessage()));
     } catch (RuntimeException defect) {
@@ -128,7 +142,8 @@ final class Routes {
     return done(isJson ? Response.error(status, reason) : Response.text(status, reason));
   }
 
-  private CompletableFuture<Response> route(FullHttpRequest request) {
+  private CompletableFuture<Response> route(
+      FullHttpRequest request, String caller, Token.Given given) {
     Optional<String> wrongHost = guard.hostRefusal(request.headers());
     if (wrongHost.isPresent()) {
       return refuse(request, MISDIRECTED_REQUEST, wrongHost.get());
@@ -163,9 +178,17 @@ final class Routes {
     if (otherSite.isPresent()) {
       return refuse(request, FORBIDDEN, otherSite.get());
     }
-    Optional<String> noToken = isAction ? guard.actionRefusal(request.headers()) : Optional.empty();
-    if (noToken.isPresent()) {
-      return refuse(request, guard.hasToken() ? UNAUTHORIZED : FORBIDDEN, noToken.get());
+    if (isAction && !token.exists()) {
+      return refuse(
+          request, FORBIDDEN, "Actions are off, because this server was started without a token.");
+    }
+    if (given == Token.Given.WRONG || (isAction && given == Token.Given.NONE)) {
+      audit.wrongToken(caller, query);
+      if (isAction) {
+        return refuse(request, UNAUTHORIZED, "The token is missing or wrong.");
+      }
+    } else if (isAction) {
+      audit.action(caller, query);
     }
     if (operation != null && request.content().isReadable()) {
       return refuse(request, BAD_REQUEST, "The parameters belong in the address, not in the body.");

@@ -110,7 +110,7 @@ const charts = [
 ];
 
 async function load() {
-  const answer = await fetch(`/state?since=${samples.at(-1)?.number ?? 0}`, { signal: AbortSignal.timeout(5000) });
+  const answer = await fetch(`/state?since=${samples.at(-1)?.number ?? 0}`, reading());
   if (!answer.ok) throw new Error(await answer.text());
   const state = await answer.json();
   if (!state.nodes) return;
@@ -219,7 +219,7 @@ let request = 0;
 async function loadGroups() {
   const present = ++request;
   const query = new URLSearchParams({ node: $("source").value, search: $("search").value, first });
-  const answer = await fetch(`/groups?${query}`, { signal: AbortSignal.timeout(5000) });
+  const answer = await fetch(`/groups?${query}`, reading());
   if (!answer.ok) throw new Error(await answer.text());
   const page = await answer.json();
   if (present !== request) return; // The user has asked for something else meanwhile.
@@ -296,6 +296,9 @@ function showCheckpointButton(cell, group, mayAct) {
 /* Actions. The token is kept until the tab is closed. */
 
 const token = () => sessionStorage.getItem("token") ?? "";
+
+/** Returns the options of a request that only reads. With the token, its answer has the messages of exceptions. */
+const reading = () => ({ signal: AbortSignal.timeout(5000), headers: token() === "" ? {} : { Authorization: `Bearer ${token()}` } });
 let messageTimer = 0;
 
 function tell(message) {

@@ -18,7 +18,7 @@ async function loadLayout() {
   const present = ++placement.request;
   const query = new URLSearchParams(
     { search: $("name").value, lacking: $("lacking").checked, node: placement.node, first: placement.first });
-  const answer = await fetch(`/layout?${query}`, { signal: AbortSignal.timeout(5000) });
+  const answer = await fetch(`/layout?${query}`, reading());
   if (!answer.ok) throw new Error(await answer.text());
   const layout = await answer.json();
   if (present !== placement.request) return; // The user has asked for something else meanwhile.

@@ -264,12 +264,16 @@ final class AdminPageTest {
     open(MissingMember.addTo(node, new Member(9, host, 1), why));
 
     browser.await(textOf("cluster") + " === '" + CLUSTER + "'");
+    browser.await(textOf("problems") + ".includes('IllegalStateException')");
+    browser.await(textOf("groups") + ".includes('IllegalStateException')");
+    assertEquals("false", browser.run("return document.body.innerText.includes('fail with')"));
+    browser.run("sessionStorage.setItem('token', '" + TOKEN + "')");
     browser.await(textOf("problems") + ".includes('" + NodeProcess.FATAL + "')");
     browser.await(textOf("problems") + ".includes('" + reason + "')");
     browser.await(textOf("nodes") + ".includes('" + host + "')");
     browser.await(textOf("groups") + ".includes('" + NodeProcess.FATAL + "')");
     assertEquals("1", browser.run("return document.images.length"), "Only the icon");
-    assertEquals("3", browser.run("return document.scripts.length"));
+    assertEquals("4", browser.run("return document.scripts.length"));
     assertEquals("true", browser.run("return $('layout').hidden"), "The cluster is static");
     assertEquals("[]", browser.errors());
     picture("7-halted", 1280, 1900);

@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -318,6 +320,52 @@ final class AdminServerTest {
     Await.seconds(30).until(() -> node.health().waitingGroups().size() == node.groups().size());
     assertStatus(200, get("/health/live"));
     assertStatus(200, get("/health/fit"));
+  }
+
+  @Test
+  void onlyTheTokenShowsTheMessageOfAMachinesException() throws Exception {
+    node.propose(5, NodeProcess.FATAL.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
+    Await.seconds(30).until(() -> get("/state?since=0").contains("IllegalStateException"));
+    List<String> paths =
+        new ArrayList<>(
+            List.of("/state", "/groups?node=1&search=&first=0", "/metrics", "/health/ready"));
+    for (Operation operation : Operations.ALL) {
+      if (operation.isReadOnly()) {
+        boolean hasGroup = operation.parameters().stream().anyMatch(p -> p.name().equals("group"));
+        paths.add("/operations/" + operation.name() + (hasGroup ? "?group=5&" : "?") + "node=1");
+      }
+    }
+
+    int showing = 0;
+    for (String path : paths) {
+      String hidden = request("GET " + path, "Host: localhost", "Authorization: Bearer wrong");
+      String shown = request("GET " + path, "Host: localhost", WITH_TOKEN);
+      assertFalse((get(path) + hidden).contains("fail with"), path + ": " + hidden);
+      assertEquals(shown.contains("Exception: fail with"), hidden.contains("Exception"), path);
+      showing += shown.contains("fail with") ? 1 : 0;
+    }
+    assertTrue(showing >= 4, showing + " addresses show the message");
+    assertEquals(0, json(get("/groups?node=1&search=onerror&first=0")).get("found").getAsInt());
+  }
+
+  @Test
+  void aReplacedTokenFileTakesEffectAndCallersAreLogged() throws Exception {
+    Path file = Files.writeString(directory.resolve("token"), TOKEN + "\n");
+    server.close();
+    server = AdminServer.start(node, AdminOptions.onLoopback(0).withTokenFile(file));
+    String withNext = "Authorization: Bearer the-second-token-1";
+    try (LogLines audit = new LogLines("io.github.skywalker.audit")) {
+      Files.writeString(file, "");
+      assertStatus(200, request("POST /actions/check", "Host: localhost", WITH_TOKEN));
+      Files.writeString(file, "\uFEFFthe-second-token-1\r\n");
+      assertStatus(401, request("POST /backup/content", "Host: localhost", WITH_TOKEN));
+      assertStatus(200, request("POST /operations/share-masters", "Host: localhost", withNext));
+      assertStatus(200, request("GET /operations/status", "Host: localhost", withNext));
+
+      assertEquals(1, audit.count("127.0.0.1 has a missing or wrong token for /backup/content"));
+      assertEquals(1, audit.count("127.0.0.1 requests /operations/share-masters"));
+      assertEquals(3, audit.count());
+    }
   }
 
   @Test

@@ -83,6 +83,12 @@ public final class CatalogConsumers {
     return deleted.values().stream().filter(group -> group.getConsumersList().contains(consumer));
   }
 
+  /** Returns the name of a deleted group; null if all consumers have learned of its deletion. */
+  public @Nullable String nameOfDeleted(int id) {
+    DeletedGroup group = deleted.get(id);
+    return group == null ? null : group.getName();
+  }
+
   /** Returns the names of the consumers of a type, for a new group. */
   List<String> of(String type) {
     return ofTypes.tailMap(new Key(type, "")).keySet().stream()

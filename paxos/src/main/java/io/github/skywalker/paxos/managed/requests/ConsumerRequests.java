@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClientPolicy;
+import io.github.skywalker.api.ClientPolicy.Action;
+import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
@@ -19,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * changes that it has missed. Before format 5, the catalog knows no consumers. Rule O12. Thread:
  * any.
  */
-record ConsumerRequests(ClusterView view) {
+record ConsumerRequests(ClusterView view, ClientRights rights) {
 
   private static final int PAGE_DELETIONS = 500;
 
@@ -33,8 +36,11 @@ record ConsumerRequests(ClusterView view) {
 
   /* At a member of the catalog. */
 
-  /** Executes a change, unless the catalog has it already. */
-  CompletableFuture<FeedAnswer> change(ConsumerChange change, Group catalog) {
+  /**
+   * Executes a change, unless the catalog has it already. A client that may follow only some groups
+   * does not join their type, because its consumer would hold the events of the others.
+   */
+  CompletableFuture<FeedAnswer> change(Requester from, ConsumerChange change, Group catalog) {
     String name = Catalog.checkName("the name of a consumer", change.getConsumer());
     if (!view.hasFormat5()) {
       return CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance());
@@ -42,15 +48,16 @@ record ConsumerRequests(ClusterView view) {
       return propose(change, catalog).thenApply(done -> FeedAnswer.getDefaultInstance());
     }
     String type = Catalog.checkName("the type of a group", change.getJoin());
+    boolean followsAll = rights.allow(from, Action.SUBSCRIBE, ClientPolicy.ALL_GROUPS);
     return catalog
         .reads()
         .libraryBarrier(null)
         .thenCompose(
             current ->
-                consumers().find(type, name) == null
+                followsAll && consumers().find(type, name) == null
                     ? propose(change, catalog)
                     : CompletableFuture.completedFuture(null))
-        .thenApply(known -> missed(type, name));
+        .thenApply(known -> missed(from, type, name, followsAll));
   }
 
   private static CompletableFuture<Void> propose(ConsumerChange change, Group catalog) {
@@ -60,16 +67,17 @@ record ConsumerRequests(ClusterView view) {
         .thenAccept(CatalogAccess::resultOf);
   }
 
-  private FeedAnswer missed(String type, String name) {
+  private FeedAnswer missed(Requester from, String type, String name, boolean followsAll) {
     FeedAnswer.Builder answer = FeedAnswer.newBuilder();
     consumers()
         .untoldTo(name)
         .filter(group -> group.getType().equals(type))
+        .filter(group -> rights.allow(from, Action.SUBSCRIBE, group.getName()))
         .limit(PAGE_DELETIONS)
         .forEach(group -> answer.addGroupsBuilder().setId(group.getId()).setName(group.getName()));
     TypeConsumer consumer = consumers().find(type, name);
     return answer
-        .setHasUnknownDeletions(consumer != null && consumer.getHasUnknownDeletions())
+        .setHasUnknownDeletions(followsAll && consumer != null && consumer.getHasUnknownDeletions())
         .build();
   }
 

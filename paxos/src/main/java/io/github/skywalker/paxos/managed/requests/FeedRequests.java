@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.requests;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
@@ -30,6 +31,7 @@ public final class FeedRequests implements WatchedGroups {
   private static final long BLOCKED_NANOS = 2_000_000_000;
 
   public final WatchServer watches;
+  final ClientRights rights;
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final ConsumerRequests consumers;
@@ -38,7 +40,8 @@ public final class FeedRequests implements WatchedGroups {
   public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
     this.nearest = nearest;
     this.view = view;
-    this.consumers = new ConsumerRequests(view);
+    this.rights = new ClientRights(resources.options().managed().orElseThrow());
+    this.consumers = new ConsumerRequests(view, rights);
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);
   }
@@ -54,13 +57,13 @@ public final class FeedRequests implements WatchedGroups {
       return group
           .reads()
           .libraryBarrier(null)
-          .thenApply(applied -> list(call.getList()).toByteArray());
+          .thenApply(applied -> list(from, call.getList()).toByteArray());
     }
     if (from.isClient() && !allowsClients) {
       throw new IllegalArgumentException(WatchServer.NOT_ALLOWED);
     }
     if (call.hasConsumer() && group.id() == Catalog.GROUP) {
-      return consumers.change(call.getConsumer(), group).thenApply(FeedAnswer::toByteArray);
+      return consumers.change(from, call.getConsumer(), group).thenApply(FeedAnswer::toByteArray);
     }
     if (call.hasQuery()) {
       return turns.ask(
@@ -83,7 +86,9 @@ public final class FeedRequests implements WatchedGroups {
     }
   }
 
-  private FeedAnswer list(FeedCall.Listing wanted) {
+  /** Only a subscription asks for the groups of one type. */
+  private FeedAnswer list(Requester from, FeedCall.Listing wanted) {
+    Action action = wanted.getType().isEmpty() ? Action.LIST : Action.SUBSCRIBE;
     CatalogState state = view.catalog();
     FeedAnswer.Builder page = FeedAnswer.newBuilder().setAdditions(state.additions());
     state.groupsFrom(wanted.getFrom()).stream()
@@ -91,6 +96,7 @@ public final class FeedRequests implements WatchedGroups {
             row ->
                 row.getId() != Catalog.GROUP
                     && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
+        .filter(row -> rights.allow(from, action, row))
         .limit(PAGE_GROUPS)
         .forEach(row -> page.addGroups(listed(row)));
     return page.build();
@@ -116,6 +122,9 @@ public final class FeedRequests implements WatchedGroups {
   public Place find(FeedPoll.Watch watch, Requester from) {
     CatalogState state = view.catalog();
     int id = watch.getGroup();
+    if (!watch.getName().isEmpty() && !rights.allow(from, Action.SUBSCRIBE, watch.getName())) {
+      return Place.refused(ClientRights.refusal(from, Action.SUBSCRIBE, watch.getName(), id));
+    }
     if (watch.getName().isEmpty() && !state.isManaged(id)) {
       return from instanceof LocalRequester
           ? Place.ofStatic(view.local(id))
@@ -125,6 +134,8 @@ public final class FeedRequests implements WatchedGroups {
     CatalogGroup row = state.successor(id, watch.getName());
     if (row == null) {
       return new Place(null, isDeleted, null);
+    } else if (!rights.allow(from, Action.SUBSCRIBE, row)) {
+      return Place.refused(ClientRights.refusal(from, Action.SUBSCRIBE, "", id));
     }
     Group group = view.local(row.getId());
     boolean serves =

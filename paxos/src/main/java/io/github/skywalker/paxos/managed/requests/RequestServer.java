@@ -65,6 +65,7 @@ public final class RequestServer {
   private final FeedRequests feeds;
   private final OpenAttempts attempts = new OpenAttempts();
   private final RequestTargets targets;
+  private final ClientGate gate;
   private final ProposalRequests proposals;
   private final CallRequests calls;
   private final Map<GroupRequest.Kind, Handler> handlers = new EnumMap<>(GroupRequest.Kind.class);
@@ -74,6 +75,7 @@ public final class RequestServer {
     this.view = view;
     this.feeds = feeds;
     this.targets = new RequestTargets(view, nearest);
+    this.gate = new ClientGate(feeds.rights, view, targets);
     ResultSender sender = new ResultSender(resources.options(), view, targets, attempts);
     this.proposals = new ProposalRequests(view, targets, sender, attempts);
     this.calls = new CallRequests(resources, view, nearest, feeds, targets, sender, attempts);
@@ -98,21 +100,24 @@ public final class RequestServer {
   }
 
   public void received(Requester from, List<GroupRequest> requests) {
-    received(from, requests, new LastRefusal());
+    LastRefusal refusal = new LastRefusal();
+    for (GroupRequest request : requests) {
+      if (gate.admits(from, request)) {
+        serve(from, request, refusal);
+      }
+    }
   }
 
   @NotInlined
-  private void received(Requester from, List<GroupRequest> requests, LastRefusal refusal) {
-    for (GroupRequest request : requests) {
-      requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
-    }
+  private void serve(Requester from, GroupRequest request, LastRefusal refusal) {
+    requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
   }
 
   private void serveRun(Requester from, GroupRequest run, LastRefusal refusal) {
     if (!Runs.isRun(run)) {
       refuseKind(from, run);
     } else if (refusal.reply != null || !proposals.proposeRun(from, run)) {
-      received(from, Runs.divide(run), refusal);
+      Runs.divide(run).forEach(single -> serve(from, single, refusal));
     }
   }
 

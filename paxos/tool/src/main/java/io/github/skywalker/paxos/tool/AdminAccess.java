@@ -36,8 +36,8 @@ public final class AdminAccess implements Transport {
       paramLabel = "FILE",
       defaultValue = "${env:SKYWALKER_ADMIN_TOKEN_FILE}",
       description =
-          "file with the token in its first line, for changes, backups and events; default: the"
-              + " variable SKYWALKER_ADMIN_TOKEN_FILE")
+          "file with the token in its first line, for changes, backups, events and the messages of"
+              + " exceptions; default: the variable SKYWALKER_ADMIN_TOKEN_FILE")
   private @Nullable Path tokenFile;
 
   @Option(
@@ -104,7 +104,7 @@ public final class AdminAccess implements Transport {
   private static String token(Path file) throws IOException {
     String token;
     try {
-      token = Files.readString(file).lines().findFirst().orElse("").strip();
+      token = Files.readString(file).lines().findFirst().orElse("").replace("\uFEFF", "").strip();
     } catch (IOException unreadable) {
       throw new IOException(
           "The token cannot be read from " + file + ". Name a readable text file.", unreadable);

@@ -138,7 +138,7 @@ final class AdminClient implements Transport {
   /**
    * Sends a request. It goes to the next address only if it cannot have had an effect.
    *
-   * @param isAction whether the request needs POST and the token
+   * @param isAction whether the request needs POST
    */
   HttpResponse<byte[]> send(boolean isAction, String path, Map<String, ?> query, Duration limit)
       throws IOException {
@@ -154,9 +154,9 @@ final class AdminClient implements Transport {
       HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target)).timeout(limit);
       if (isAction) {
         request.POST(HttpRequest.BodyPublishers.noBody());
-        if (token != null) {
-          request.header("Authorization", "Bearer " + token);
-        }
+      }
+      if (token != null) { // With it, reports also have the messages of exceptions.
+        request.header("Authorization", "Bearer " + token);
       }
       try {
         if (!address.equals(addresses.get(addresses.size() - 1))) {

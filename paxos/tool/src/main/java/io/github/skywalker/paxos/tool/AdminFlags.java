@@ -75,7 +75,11 @@ public final class AdminFlags {
     return () ->
         Optional.of(
             new AdminOptions(
-                resolved.get(), checked.token(), checked.hostNames(), usesTls ? tls : null));
+                resolved.get(),
+                checked.token(),
+                checked.hostNames(),
+                usesTls ? tls : null,
+                checked.tokenFile()));
   }
 
   private static Address parse(String text) {

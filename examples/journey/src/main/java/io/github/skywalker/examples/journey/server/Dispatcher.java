@@ -88,7 +88,7 @@ final class Dispatcher {
     this.output = output;
     this.activity = new ClientActivity(services, client);
     services.callers.put(activity.id(), activity);
-    this.journeyCommands = new JourneyCommands(services.groups);
+    this.journeyCommands = new JourneyCommands(services.groups, client.address());
     this.subscriber = new Subscriber(services.subscriptions, access.loop(), output);
     ScriptFinder scripts = new ScriptFinder(access, pipeline);
     this.transaction = new Transaction(services, access, pipeline, scripts, client);

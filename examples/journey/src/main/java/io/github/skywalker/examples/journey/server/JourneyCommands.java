@@ -14,10 +14,14 @@ import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes the JOURNEY commands of one connection: the operations of the library, and the commands
@@ -26,11 +30,19 @@ import java.util.stream.Collectors;
  */
 final class JourneyCommands {
 
+  /** The log in which the admin port names its callers. */
+  private static final Logger audit = LoggerFactory.getLogger("io.github.skywalker.audit");
+
   private final Node node;
   private final Groups groups;
   private final BackupCommands backup;
+  private final String caller;
 
-  JourneyCommands(Groups groups) {
+  /** The backups and reshardings of this connection. Their many further commands are not logged. */
+  private final Set<String> begun = new HashSet<>();
+
+  JourneyCommands(Groups groups, String caller) {
+    this.caller = caller;
 
     this.node = groups.node();
     this.groups = groups;
@@ -45,6 +57,15 @@ final class JourneyCommands {
    * @return the answer; any thread may complete it, and it never completes exceptionally
    */
   CompletableFuture<Reply> answer(String what, List<String> words) {
+    if (needsAudit(what, words)) {
+      audit.info(
+          "Node {}: {} requests JOURNEY {}",
+          node.self().nodeId(),
+          caller,
+          Ascii.truncate(what + " " + String.join(" ", words), 300, "...")
+              .strip()
+              .replaceAll("\\P{Print}", "?"));
+    }
     try {
       return switch (what + "/" + words.size()) {
         case "NODE/0" -> now(Reply.lines(List.of(self())));
@@ -64,6 +85,22 @@ final class JourneyCommands {
     } catch (IllegalArgumentException wrong) {
       return now(Reply.error("ERR " + wrong.getMessage()));
     }
+  }
+
+  /** Returns whether a command changes the cluster, or begins to hand out its data. */
+  private boolean needsAudit(String what, List<String> words) {
+    if (what.equals("BACKUP") || what.equals("READ")) {
+      return begun.add("BACKUP") || words.isEmpty();
+    } else if (what.equals("RESHARD")) {
+      return begun.add(what);
+    } else if (what.equals(OperationWords.ON_NODE) && words.size() > 1) {
+      return changes(Ascii.toUpperCase(words.get(1)));
+    }
+    return what.equals("RECOVER") || changes(what);
+  }
+
+  private static boolean changes(String operation) {
+    return OperationWords.find(operation).filter(found -> !found.isReadOnly()).isPresent();
   }
 
   private static CompletableFuture<Reply> now(Reply reply) {

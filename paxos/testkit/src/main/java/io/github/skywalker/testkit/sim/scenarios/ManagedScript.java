@@ -95,6 +95,7 @@ final class ManagedScript {
     }
     return options
         .clientsMaySubscribe(true)
+        .clientPolicy((client, action, group) -> !group.startsWith("forbidden"))
         .groupType(
             TYPE,
             new GroupType() {

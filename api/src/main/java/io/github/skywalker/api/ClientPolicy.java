@@ -1,0 +1,53 @@
+package io.github.skywalker.api;
+
+/**
+ * Decides which client may do what in which group. Set it with {@link
+ * ManagedOptions.Builder#clientPolicy} on every node that accepts clients. {@link PrefixPolicy} is
+ * a ready one. This policy gives each client the group with its own name:
+ *
+ * <pre>{@code
+ * managed.clientPolicy((client, action, group) -> !client.isEmpty() && group.equals(client));
+ * }</pre>
+ *
+ * <p>The node to which a client is connected asks for each request, and about once a second for
+ * each subscription. So the answers may change at any time. A refused request has no effect, and
+ * ends with {@link Status#CONFLICT}. Calls on a {@link Node}, and messages between groups, are not
+ * checked.
+ *
+ * <p>Thread: the threads of the network, several at a time. A call must not block.
+ */
+@FunctionalInterface
+public interface ClientPolicy {
+
+  /** The group in a question about all groups, including those that will be created. */
+  String ALL_GROUPS = "";
+
+  /** The things that a client can do with a group. None includes another one. */
+  enum Action {
+    /** To see the group in {@link Feeds#groups}. */
+    LIST,
+    /** To query its machines. */
+    READ,
+    /** To propose commands, and to get their outputs. */
+    WRITE,
+    /**
+     * To follow its feed, to read its {@linkplain GroupFeed#status status}, and to commit the
+     * position of any of its consumers. A subscription to a type gets only these groups. Its named
+     * consumer holds the events of later groups only with this right for {@link #ALL_GROUPS}.
+     */
+    SUBSCRIBE,
+    /** To remove its consumers, and to trim its feed. */
+    MANAGE_FEED,
+    /** To create it. */
+    CREATE
+  }
+
+  /**
+   * Returns whether an action is allowed. An exception refuses the request, and is logged.
+   *
+   * @param client the name in the client's certificate, see {@link TlsOptions#clientUri(String,
+   *     String)}; empty if the certificate has none, or the node does not use TLS
+   * @param group the name of a group, which need not exist; or {@link #ALL_GROUPS}
+   */
+  boolean allows(String client, Action action, String group);
+}

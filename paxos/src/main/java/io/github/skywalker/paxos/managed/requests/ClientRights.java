@@ -1,0 +1,70 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClientPolicy;
+import io.github.skywalker.api.ClientPolicy.Action;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.proto.CatalogGroup;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the {@link ClientPolicy} of a node. Rule Q14. Thread: any. */
+final class ClientRights {
+  private static final Logger log = LoggerFactory.getLogger(ClientRights.class);
+
+  private static final double LOGGED_FAILURES_PER_SECOND = 0.1;
+
+  private final @Nullable ClientPolicy policy;
+  private final RateLimiter failures = RateLimiter.create(LOGGED_FAILURES_PER_SECOND);
+
+  ClientRights(ManagedOptions options) {
+    this.policy = options.clientPolicy().orElse(null);
+  }
+
+  /** Returns whether the requests of a sender must be checked. */
+  boolean restrict(Requester from) {
+    return policy != null && from.isClient();
+  }
+
+  /** No policy can grant an action in the catalog. */
+  boolean allow(Requester from, Action action, CatalogGroup row) {
+    return row.getId() == Catalog.GROUP ? !restrict(from) : allow(from, action, row.getName());
+  }
+
+  boolean allow(Requester from, Action action, String group) {
+    if (policy == null || !from.isClient()) {
+      return true;
+    }
+    try {
+      return policy.allows(from.clientName(), action, group);
+    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError failure) {
+      if (failures.tryAcquire()) {
+        log.error("The ClientPolicy has failed, so a request for {} is refused.", action, failure);
+      }
+      return false;
+    }
+  }
+
+  /**
+   * Explains a refusal.
+   *
+   * @param name the name by which the client has asked; empty for an id, whose name stays secret
+   */
+  static String refusal(Requester from, Action action, String name, int id) {
+    return "the policy of the cluster does not allow "
+        + (from.clientName().isEmpty()
+            ? "a client without a name"
+            : "the client \"" + from.clientName() + "\"")
+        + " the action "
+        + action
+        + " in the group "
+        + (name.isEmpty()
+            ? "with the id " + id
+            : "\""
+                + name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS))
+                + "\"");
+  }
+}

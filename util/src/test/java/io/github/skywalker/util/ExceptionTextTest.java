@@ -1,0 +1,41 @@
+package io.github.skywalker.util;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class ExceptionTextTest {
+  private static final List<String> PARTS =
+      List.of("secret", "]", "]]", "[[", "[[a.B: ", ": ", " ", "\n", "\u2028", "$1", "\\", "\"");
+
+  @Test
+  void aQuotationIsShownWithItsMessageOrOnlyAsItsClass() {
+    String text = "failed: " + ExceptionText.quote(new IllegalStateException("a[0]")) + ", at 5";
+
+    assertEquals(
+        "failed: java.lang.IllegalStateException: a[0], at 5", ExceptionText.withoutMarks(text));
+    assertEquals(
+        "failed: java.lang.IllegalStateException, at 5", ExceptionText.withoutMessages(text));
+  }
+
+  @Test
+  void noMessageGetsOutOfItsMarksAlsoInAShortenedText() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int run = 0; run < 2_000; run++) {
+      StringBuilder message = new StringBuilder();
+      random.ints(random.nextInt(400), 0, PARTS.size()).forEach(i -> message.append(PARTS.get(i)));
+      String quoted = ExceptionText.quote(new RuntimeException(message.toString()));
+      String text = "x".repeat(random.nextInt(500)) + quoted + " and " + quoted + " advice";
+
+      String brief = ExceptionText.shorten(text, 500);
+
+      assertFalse(ExceptionText.withoutMessages(text).contains("secret"), text);
+      assertFalse(ExceptionText.withoutMessages(brief).contains("secret"), brief);
+      assertTrue(brief.endsWith(" advice") && brief.length() <= 503, brief);
+    }
+  }
+}
