@@ -17,6 +17,10 @@
   <description>Programs that use the library.</description>
 
   <properties>
+    <!-- A release has only the library. -->
+    <flatten.skip>true</flatten.skip>
+    <gpg.skip>true</gpg.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- For the archive of a service. -->
     <program.name>${project.build.finalName}</program.name>
     <program.manual>examples/${project.build.finalName}/README.md</program.manual>

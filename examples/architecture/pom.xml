@@ -60,7 +60,6 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-tool</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

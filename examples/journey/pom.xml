@@ -25,7 +25,7 @@
     <redisson.version>4.8.0</redisson.version>
     <spring-session.version>4.2.0</spring-session.version>
     <!-- The versions on which Spring Session is built. -->
-    <spring.version>7.1.0</spring.version>
+    <spring.version>7.1.1</spring.version>
     <servlet.version>6.1.0</servlet.version>
   </properties>
 

@@ -31,7 +31,6 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-tool</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -12,16 +12,14 @@
 
   <artifactId>skywalker-versions</artifactId>
 
-  <name>Skywalker with the newest dependencies</name>
-  <description>Tests a cluster with the newest versions of Netty and protobuf.</description>
+  <name>Skywalker in other environments</name>
+  <description>Tests a cluster on the module path, in a chroot, on ARM64 and with newer JDKs.</description>
 
   <properties>
     <!-- The search for changes warns about a module without main classes. -->
     <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <netty.version>4.2.22.Final</netty.version>
-    <protobuf.version>4.37.0</protobuf.version>
   </properties>
 
   <dependencies>

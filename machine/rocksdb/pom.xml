@@ -18,7 +18,7 @@
 
   <properties>
     <!-- Checkpoints contain the files of RocksDB, so nodes of the last release must be able to read those of this version. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
   </properties>
 
   <dependencies>

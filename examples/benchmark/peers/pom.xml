@@ -18,14 +18,14 @@
 
   <properties>
     <!-- Each compared system runs in its own JVM, with the library versions that it was built for. -->
-    <aeron.version>1.49.3</aeron.version>
+    <aeron.version>1.51.0</aeron.version>
     <curator.version>5.9.0</curator.version>
     <guava.version>27.0-jre</guava.version>
     <jraft.version>1.4.1</jraft.version>
     <netty.version>4.1.42.Final</netty.version>
     <protobuf.version>3.25.5</protobuf.version>
-    <rheakv.version>1.3.14</rheakv.version>
-    <zookeeper.version>3.9.7</zookeeper.version>
+    <rheakv.version>1.3.15.bugfix</rheakv.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <!-- Additional options for "benchmark table"; see its help. -->
     <peers.options/>
     <peers.command>table</peers.command>
@@ -101,7 +101,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.8</version>
+      <version>1.1.10.13</version>
       <scope>test</scope>
     </dependency>
     <!-- Hides the messages that the compared system logs when a cluster is closed. -->

@@ -1,12 +1,13 @@
 /** The log, its index, checkpoints and the data directory. Internal. */
 module io.github.skywalker.storage {
   requires io.github.skywalker.util;
-  requires leveldb;
-  requires leveldbjni.all;
   requires org.slf4j;
   requires static com.google.errorprone.annotations;
   requires static jdk.unsupported;
   requires static org.jspecify;
+  // Only names of files. Gradle puts such jars on the class path; see LevelDbIndex.
+  requires static leveldb;
+  requires static leveldbjni.all;
 
   exports io.github.skywalker.storage to
       io.github.skywalker.paxos,

@@ -5,8 +5,9 @@ module io.github.skywalker.machine.rocksdb {
   requires com.google.common;
   requires io.github.skywalker.paxos;
   requires org.slf4j;
-  requires rocksdbjni;
   requires static org.jspecify;
+  // Only the name of a file. Gradle puts such a jar on the class path; see NativeLibrary.
+  requires static rocksdbjni;
 
   exports io.github.skywalker.machine.rocksdb;
 }

@@ -38,6 +38,7 @@ public final class NettyAddress implements BoundAddress {
       SocketLoop loop, NodeOptions options, Reporter reporter, @Nullable Tls tls, Timeouts timeouts)
       throws IOException {
     this.options = options;
+    Transport.warnIfLimited();
     this.transport = new Transport(loop, timeouts, options.tcpNoDelay());
     this.timeouts = timeouts;
     this.reporter = reporter;

@@ -11,12 +11,17 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the sockets of a network: epoll sockets if the operating system supports them, otherwise
  * those of the JDK. All of them belong to one loop.
  */
 final class Transport {
+  private static final Logger log = LoggerFactory.getLogger(Transport.class);
+  private static final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
    * A connection that buffers more bytes than the upper limit accepts no frames until it buffers
@@ -40,6 +45,21 @@ final class Transport {
     this.loop = loop.events();
     this.timeouts = timeouts;
     this.tcpNoDelay = tcpNoDelay;
+  }
+
+  /** Warns once in a process if a node on Linux has only the sockets of the JDK. */
+  static void warnIfLimited() {
+    Throwable cause = Epoll.unavailabilityCause();
+    if (cause != null
+        && System.getProperty("os.name", "").equals("Linux")
+        && !hasWarned.getAndSet(true)) {
+      log.warn(
+          "Netty's native epoll library is not loaded, so the node is slower, and can take 15"
+              + " minutes or more to drop a connection to a computer that is gone. Keep the"
+              + " dependency netty-transport-native-epoll, and do not relocate Netty. On the module"
+              + " path, add --add-modules ALL-MODULE-PATH. Reason: {}",
+          cause.toString());
+    }
   }
 
   EventLoop loop() {

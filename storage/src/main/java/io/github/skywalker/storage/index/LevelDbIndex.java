@@ -57,6 +57,12 @@ public final class LevelDbIndex implements SegmentIndex {
   /** The files that the Java port has open while it starts. */
   private static final int START_DESCRIPTORS = 8;
 
+  static {
+    // The jars of LevelDB have no module names, so some builds put them on the class path.
+    Module own = LevelDbIndex.class.getModule();
+    own.addReads(LevelDbIndex.class.getClassLoader().getUnnamedModule());
+  }
+
   private final Path directory;
   private final long reserveBytes;
   private final @Nullable DB db;

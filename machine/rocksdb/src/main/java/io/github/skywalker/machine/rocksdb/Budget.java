@@ -190,6 +190,7 @@ final class Budget {
     requireOpen();
     BlockBasedTableConfig tables =
         new BlockBasedTableConfig()
+            .setFormatVersion(RocksVersion.TABLE_FORMAT)
             .setBlockCache(cache)
             .setFilterPolicy(filter)
             .setCacheIndexAndFilterBlocks(true)

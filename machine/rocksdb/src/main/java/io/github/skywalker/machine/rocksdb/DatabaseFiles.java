@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,9 @@ final class DatabaseFiles {
   private final Path directory;
   private final Budget budget;
   private final AtomicLong links = new AtomicLong();
+
+  /** The newest version of RocksDB that has written to the database, including this process. */
+  private volatile RocksVersion writer = RocksVersion.running();
 
   DatabaseFiles(Path directory, Budget budget) {
     this.directory = directory;
@@ -40,6 +44,9 @@ final class DatabaseFiles {
     try {
       return load();
     } catch (IOException unusable) {
+      if (mayBeTooNew(unusable)) {
+        throw tooNew(unusable);
+      }
       return switch (RocksFailure.kindOf(unusable)) {
         case DISK_FULL ->
             throw new IOException(
@@ -50,9 +57,35 @@ final class DatabaseFiles {
                 unusable);
         case UNREACHABLE ->
             throw new IOException(this + " cannot be opened: " + unusable.getMessage(), unusable);
+        case UNSUPPORTED -> throw tooNew(unusable);
         case BUSY, OTHER -> rebuild(String.valueOf(unusable.getMessage()));
       };
     }
+  }
+
+  /**
+   * Returns whether RocksDB may have refused a file only because a later version has written it.
+   */
+  boolean mayBeTooNew(IOException failure) {
+    return failure instanceof DamageException
+        && failure.getCause() instanceof RocksDBException
+        && writer.isNewerThan(RocksVersion.running());
+  }
+
+  /** Returns the remedy for {@link #mayBeTooNew}. */
+  String useNewerVersion() {
+    return "this program has RocksDB "
+        + RocksVersion.running()
+        + ", so start it with "
+        + (writer.isNewerThan(RocksVersion.running())
+            ? "rocksdbjni " + writer + ", which has written these files"
+            : "the rocksdbjni that has written these files");
+  }
+
+  private IOException tooNew(IOException cause) {
+    return new IOException(
+        this + " is kept, but cannot be read: " + cause.getMessage() + "; " + useNewerVersion(),
+        cause);
   }
 
   /** Deletes a closed database, and the files beside it. A crash leaves no part under its name. */
@@ -84,7 +117,11 @@ final class DatabaseFiles {
     }
     Files.move(next, directory);
     Files.deleteIfExists(sibling(".rebuild"));
-    return load();
+    try {
+      return load();
+    } catch (IOException unusable) {
+      throw mayBeTooNew(unusable) ? tooNew(unusable) : unusable;
+    }
   }
 
   /** Returns a new path for the hard links of a checkpoint. */
@@ -115,11 +152,14 @@ final class DatabaseFiles {
   }
 
   private RocksFiles load() throws IOException {
-    RocksFiles db = new RocksFiles(directory, budget);
+    RocksVersion former = RocksVersion.writerOf(directory);
+    writer = former.isNewerThan(RocksVersion.running()) ? former : RocksVersion.running();
+    RocksFiles db = new RocksFiles(directory, budget, writer);
     try {
       budget.add(db);
       db.requireAllFiles();
       var unused = db.reader.storedInstance();
+      db.recordWriter();
       return db;
     } catch (IOException damaged) {
       db.close();

@@ -1,5 +1,9 @@
 package io.github.skywalker.machine.rocksdb;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -8,6 +12,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,13 +29,16 @@ import org.slf4j.LoggerFactory;
 final class NativeLibrary {
   private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);
 
+  /** A relocation changes this name together with the class. */
+  private static final String ROCKSDB = "org.rocksdb.RocksDB";
+
   /** Guarded by the class. */
   private static boolean isLoaded;
 
   private NativeLibrary() {}
 
   /**
-   * Loads the library, unless it is loaded.
+   * Loads the library, unless it is loaded, and checks its version.
    *
    * @param library a directory that keeps the library between starts; null for a temporary file
    */
@@ -36,47 +46,98 @@ final class NativeLibrary {
     if (isLoaded) {
       return;
     }
+    // RocksDB's own use of this variable lets processes overwrite the files of each other.
+    String named = Strings.emptyToNull(System.getenv("ROCKSDB_SHAREDLIB_DIR"));
+    Path directory = library == null && named != null ? Path.of(named) : library;
     try {
-      if (library == null || !loadFrom(library)) {
+      // The jar has no module name, so some builds put it on the class path.
+      Module own = NativeLibrary.class.getModule();
+      own.addReads(Class.forName(ROCKSDB, false, NativeLibrary.class.getClassLoader()).getModule());
+      if (directory == null || !loadFrom(directory)) {
         RocksDB.loadLibrary();
       }
+      RocksVersion.running().requireSupported();
       isLoaded = true;
+    } catch (NoSuchMethodError old) {
+      throw (IOException) RocksVersion.unsupported("an old version").initCause(old);
+    } catch (ClassNotFoundException missing) {
+      throw new IOException(
+          "org.rocksdb:rocksdbjni is missing. Add it to the class path, or to the module path"
+              + " together with --add-modules ALL-MODULE-PATH.",
+          missing);
     } catch (LinkageError | RuntimeException failure) {
+      String reason = String.valueOf(Throwables.getRootCause(failure).getMessage());
       throw new IOException(
           "The native library of RocksDB cannot be loaded: "
-              + Throwables.getRootCause(failure).getMessage()
-              + ". Name a directory that allows executable files in ROCKSDB_SHAREDLIB_DIR, or one"
-              + " with a library for this processor in -Djava.library.path.",
+              + reason
+              + ". "
+              + remedy(ROCKSDB, reason),
           failure);
     }
   }
 
+  /** Returns the remedy for a failure to load the library. */
+  static String remedy(String nameOfClass, String reason) {
+    // A relocation would also change a constant with this name.
+    if (!nameOfClass.startsWith(String.join(".", "org", "rocksdb", ""))) {
+      return "Its classes were relocated to "
+          + nameOfClass
+          + ", but the native library knows only their own names. Exclude RocksDB's package from"
+          + " the relocation.";
+    } else if (reason.contains("libstdc++")) {
+      return "It needs the C++ runtime. Install libstdc++, on Alpine with \"apk add libstdc++\".";
+    }
+    return "Name a directory that allows executable files in ROCKSDB_SHAREDLIB_DIR, or one with a"
+        + " library for this processor in -Djava.library.path.";
+  }
+
   /**
    * Keeps the library in a directory, because a killed process leaves its temporary files behind.
+   * Several processes may share the directory. They take turns, and no file changes under its final
+   * name, since that would crash a process that has loaded it.
    */
+  @SuppressWarnings("try") // The lock is only held.
   private static boolean loadFrom(Path directory) {
-    URL packed = RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb"));
+    URL packed =
+        RocksDB.class.getClassLoader().getResource(Environment.getJniLibraryFileName("rocksdb"));
     try {
       if (packed == null || !(packed.openConnection() instanceof JarURLConnection jar)) {
         return false;
       }
       DataPaths.create(directory);
       Path file = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-      if (!Files.exists(file)
-          || MoreFiles.asByteSource(file).hash(Hashing.crc32()).padToLong()
-              != jar.getJarEntry().getCrc()) {
-        try (InputStream in = jar.getInputStream()) {
-          Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+      if (!isCopyOf(jar, file)) { // A directory with the right file may be read-only.
+        try (FileChannel turn = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
+            FileLock held = turn.lock()) {
+          copyIfDifferent(jar, file);
         }
       }
       RocksDB.loadLibrary(List.of(directory.toAbsolutePath().toString()));
       return true;
-    } catch (IOException | UnsatisfiedLinkError unusable) {
+    } catch (IOException | UnsatisfiedLinkError | OverlappingFileLockException unusable) {
       log.info(
           "Loading RocksDB from a temporary file instead of {}: {}",
           directory,
           unusable.toString());
       return false;
+    }
+  }
+
+  private static boolean isCopyOf(JarURLConnection jar, Path file) throws IOException {
+    return Files.exists(file)
+        && MoreFiles.asByteSource(file).hash(Hashing.crc32()).padToLong()
+            == jar.getJarEntry().getCrc();
+  }
+
+  private static void copyIfDifferent(JarURLConnection jar, Path file) throws IOException {
+    if (!isCopyOf(jar, file)) {
+      Path partial = file.resolveSibling("partial");
+      try (InputStream in = jar.getInputStream()) {
+        Files.copy(in, partial, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(partial);
+      }
     }
   }
 }

@@ -399,7 +399,9 @@ public final class RocksDatabase implements AutoCloseable {
    */
   UncheckedIOException fail(IOException error) {
     String remedy = "correct this, and start the node again";
-    if (error instanceof DamageException && !closed) {
+    if (files.mayBeTooNew(error)) {
+      remedy = files.useNewerVersion();
+    } else if (error instanceof DamageException && !closed) {
       remedy = "start the node again; the database will be rebuilt from the log";
       try {
         files.markForRebuild();

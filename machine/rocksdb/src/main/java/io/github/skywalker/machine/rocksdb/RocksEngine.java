@@ -29,7 +29,8 @@ public final class RocksEngine implements AutoCloseable {
    * @param directory is created if necessary, and must hold nothing else, because a rebuild deletes
    *     it. The database also uses this path with the suffixes {@code .damaged}, {@code .links},
    *     {@code .new} and {@code .rebuild}.
-   * @throws IOException if the database is in use, its disk is full, or it cannot be created
+   * @throws IOException if the database is in use, its disk is full, it needs a later version of
+   *     RocksDB, or it cannot be created
    */
   public RocksDatabase open(Path directory) throws IOException {
     DatabaseFiles files = new DatabaseFiles(directory, budget);
@@ -125,7 +126,8 @@ public final class RocksEngine implements AutoCloseable {
     /**
      * Creates the engine.
      *
-     * @throws IOException if the native library cannot be loaded
+     * @throws IOException if the native library cannot be loaded, or the program has an unsupported
+     *     version of RocksDB
      */
     public RocksEngine build() throws IOException {
       NativeLibrary.load(libraryDirectory);

@@ -24,6 +24,8 @@ final class RocksFailure extends IOException {
     IN_USE,
     /** The path of the database or its engine cannot be used. The files may be intact. */
     UNREACHABLE,
+    /** The files have a feature that this version of RocksDB lacks. They may be intact. */
+    UNSUPPORTED,
     /** The database must be opened again. */
     OTHER
   }
@@ -53,6 +55,7 @@ final class RocksFailure extends IOException {
     }
     return switch (status.getCode()) {
       case Incomplete, TryAgain -> Kind.BUSY; // The first for a write, the second for a flush.
+      case NotSupported -> Kind.UNSUPPORTED;
       case IOError -> LOCKED.matcher(message).find() ? Kind.IN_USE : Kind.OTHER;
       default -> Kind.OTHER;
     };

@@ -25,6 +25,7 @@ final class RocksFiles {
   static final byte[] APPLIED = {'a'};
 
   private final Path directory;
+  private final RocksVersion writtenBy;
   private final NativePath nativePath;
   final Budget budget;
   private final Options options;
@@ -37,7 +38,8 @@ final class RocksFiles {
 
   private volatile int fileLimit;
 
-  RocksFiles(Path directory, Budget budget) throws IOException {
+  RocksFiles(Path directory, Budget budget, RocksVersion writtenBy) throws IOException {
+    this.writtenBy = writtenBy;
     this.directory = directory;
     this.budget = budget;
     this.volume = budget.volumeOf(directory);
@@ -74,6 +76,15 @@ final class RocksFiles {
    */
   void requireAllFiles() throws IOException {
     guard.call(() -> space.setLinked(TableFiles.requireAll(db, directory)));
+  }
+
+  /** Records the newest version that has written here. A full disk must not prevent the opening. */
+  void recordWriter() {
+    try {
+      writtenBy.recordIn(directory);
+    } catch (IOException failure) {
+      log.warn("The version of RocksDB is not recorded in {}: {}", directory, failure.toString());
+    }
   }
 
   /** Returns the memory of the buffer that receives writes. */
@@ -136,6 +147,7 @@ final class RocksFiles {
   void link(Path links) throws IOException {
     writer.flushUnlessFull();
     guard.call(() -> TableFiles.capture(db, directory, links));
+    writtenBy.recordIn(links);
   }
 
   /** See {@link TableFiles#verifyNew}. */

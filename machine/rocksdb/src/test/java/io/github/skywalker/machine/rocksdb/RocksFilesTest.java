@@ -271,7 +271,8 @@ class RocksFilesTest {
     try (SmallMount disk = SmallMount.at(directory, 256)) {
       writeLevel0(files);
       Path filler = disk.fill(LITTLE_SPACE);
-      RocksFiles db = new RocksFiles(database(), budget); // The timer of the budget ignores it.
+      RocksFiles db =
+          new RocksFiles(database(), budget, RocksVersion.running()); // The timer ignores it.
 
       try {
         db.adaptToSpace(CompactionPlan.Permit.UNLIMITED, LITTLE_SPACE);
