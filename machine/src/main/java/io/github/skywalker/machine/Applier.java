@@ -551,10 +551,7 @@ public final class Applier {
     } catch (StateMachines.ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
     } catch (RuntimeException fault) {
-      fail(
-          instance,
-          "instance " + instance + " cannot be applied: " + ExceptionText.quote(fault),
-          fault);
+      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
     }
     if (stopped) {
       feed().abandon();

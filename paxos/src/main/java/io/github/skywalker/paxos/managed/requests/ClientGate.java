@@ -27,9 +27,6 @@ import java.util.function.BiFunction;
  */
 record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets) {
 
-  private static final BiFunction<GroupRequest, String, GroupReply> REFUSAL =
-      (request, why) -> Replies.refusal(request, Status.CONFLICT, why);
-
   /** Returns whether a request may be served. If not, this method answers it. */
   boolean admits(Requester from, GroupRequest request) {
     if (!rights.restrict(from)) {
@@ -38,7 +35,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     try {
       return check(from, request);
     } catch (InvalidProtocolBufferException malformed) {
-      return refuse(from, REFUSAL.apply(request, "the request cannot be parsed"));
+      return refuse(from, refusal(request, "the request cannot be parsed"));
     }
   }
 
@@ -47,23 +44,24 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     return switch (request.getKind()) {
       case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL ->
           inGroup(from, request, Action.WRITE, Replies::denial);
-      case QUERY, QUERY_MACHINE -> inGroup(from, request, Action.READ, REFUSAL);
+      case QUERY, QUERY_MACHINE -> inGroup(from, request, Action.READ, ClientGate::refusal);
       case FEED_CALL -> checkCall(from, request, FeedCall.parseFrom(request.getValue()));
       case CREATE_GROUP ->
           inName(from, request, Action.CREATE, CreateGroup.parseFrom(request.getValue()).getName());
       case PROBE -> checkProbe(from, request);
       case FEED_POLL -> true; // FeedRequests checks each watch, again and again.
       case NODES -> true; // The answer has only the addresses of nodes.
-      case NO_KIND, UNRECOGNIZED -> refuse(from, REFUSAL.apply(request, Replies.INVALID_KIND));
+      case NO_KIND, UNRECOGNIZED -> refuse(from, refusal(request, Replies.INVALID_KIND));
     };
   }
 
   private boolean checkCall(Requester from, GroupRequest request, FeedCall call) {
     boolean isForCatalog = request.getName().isEmpty() && request.getGroup() == Catalog.GROUP;
     return switch (call.getCallCase()) {
-      case QUERY -> inGroup(from, request, Action.READ, REFUSAL);
-      case STATUS, REGISTER, COMMIT -> inGroup(from, request, Action.SUBSCRIBE, REFUSAL);
-      case REMOVE, TRIM -> inGroup(from, request, Action.MANAGE_FEED, REFUSAL);
+      case QUERY -> inGroup(from, request, Action.READ, ClientGate::refusal);
+      case STATUS, REGISTER, COMMIT ->
+          inGroup(from, request, Action.SUBSCRIBE, ClientGate::refusal);
+      case REMOVE, TRIM -> inGroup(from, request, Action.MANAGE_FEED, ClientGate::refusal);
       case LIST -> isForCatalog || refuseKind(from, request); // FeedRequests omits other groups.
       case CONSUMER ->
           isForCatalog ? checkChange(from, request, call.getConsumer()) : refuseKind(from, request);
@@ -125,8 +123,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
 
   private boolean inName(Requester from, GroupRequest request, Action action, String name) {
     return rights.allow(from, action, name)
-        || refuse(
-            from, REFUSAL.apply(request, ClientRights.refusal(from, action, name, Catalog.GROUP)));
+        || refuse(from, refusal(request, ClientRights.refusal(from, action, name, Catalog.GROUP)));
   }
 
   /** Checks a group that a call to the catalog names. It may be deleted. */
@@ -147,11 +144,15 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     return (row == null
             ? rights.allow(from, action, Objects.requireNonNull(deletedName))
             : rights.allow(from, action, row))
-        || refuse(from, REFUSAL.apply(request, ClientRights.refusal(from, action, "", id)));
+        || refuse(from, refusal(request, ClientRights.refusal(from, action, "", id)));
+  }
+
+  private static GroupReply refusal(GroupRequest request, String why) {
+    return Replies.refusal(request, Status.CONFLICT, why);
   }
 
   private static boolean refuseKind(Requester from, GroupRequest request) {
-    return refuse(from, REFUSAL.apply(request, Replies.INVALID_KIND));
+    return refuse(from, refusal(request, Replies.INVALID_KIND));
   }
 
   private static boolean refuse(Requester from, GroupReply reply) {
