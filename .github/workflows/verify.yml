@@ -1,5 +1,5 @@
 # Runs the normal build on each supported system. This workflow has not been run yet: the project has no access to GitHub
-# Actions. api/docs/platforms.md says how each system was tested instead.
+# Actions. api/docs/compatibility.md says how each system was tested instead.
 name: verify
 
 on:

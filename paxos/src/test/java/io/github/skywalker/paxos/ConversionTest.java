@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of api/docs/converting.md, with real nodes. */
+/** The conversion in api/docs/static.md, with real nodes. */
 @Tag("extended")
 @Tag("real-time")
 final class ConversionTest {

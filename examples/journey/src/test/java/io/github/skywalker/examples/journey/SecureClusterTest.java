@@ -166,8 +166,8 @@ class SecureClusterTest {
   }
 
   @Test
-  void theCommandsInTlsMdCreateFilesForAServerAndItsClients() throws Exception {
-    String page = Files.readString(Path.of("..", "..", "api", "docs", "tls.md"), UTF_8);
+  void theCommandsInSecurityMdCreateFilesForAServerAndItsClients() throws Exception {
+    String page = Files.readString(Path.of("..", "..", "api", "docs", "security.md"), UTF_8);
     int begin = page.indexOf("    openssl req -x509");
     String lines = page.substring(begin, page.indexOf("\n\n", begin));
     int last = lines.lastIndexOf("examples/journey/journey ");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of api/docs/managed-backup.md, against a managed cluster in this process. */
+/** The commands of api/docs/backup.md, against a managed cluster in this process. */
 @Tag("extended")
 @Tag("real-time")
 class ManagedBackupCommandsTest {
