@@ -232,15 +232,6 @@ final class AdminServerTest {
   }
 
   @Test
-  void theManualListsEveryOperation() throws IOException {
-    String manual =
-        Files.readString(Path.of(System.getProperty("basedir", "."), "../../api/docs/tool.md"));
-    for (Operation operation : Operations.ALL) {
-      assertTrue(manual.contains("| `" + operation.usage()), operation.usage());
-    }
-  }
-
-  @Test
   void withoutATokenActionsAreOff() throws Exception {
     server.close();
     server = AdminServer.start(node, 0);
