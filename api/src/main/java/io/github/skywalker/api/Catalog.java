@@ -179,8 +179,9 @@ public interface Catalog {
    * the call can be repeated with the new id. Replicas that are newer than the copied one are set
    * aside, and not deleted.
    *
-   * <p><b>Acknowledged proposals may be lost</b>: those that the survivor has not received. A
-   * proposal for which it has voted takes effect, even if it was never acknowledged.
+   * <p><b>Acknowledged proposals may be lost</b>: those that no running replica has received. A
+   * proposal for which one has voted can take effect, even if it was never acknowledged. Below
+   * format 5, only the survivor counts.
    *
    * @param group the present id of the group
    * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,

@@ -10,8 +10,9 @@ import java.time.Duration;
  *     already, raise {@link StateMachine#version} and name it here.</b> Never change it afterwards.
  * @param keptBytes the size of the newest events that are kept. Default: 64 MiB. Range: 1 KiB to 16
  *     GiB.
- * @param keptTime the age above which events are deleted, in the time of the group. Default: 1 day.
- *     Range: 1 ms to 100 years.
+ * @param keptTime the age above which events are deleted, in the time of the group. Events from
+ *     before the group had a time are deleted with the next ones. Default: 1 day. Range: 1 ms to
+ *     100 years.
  * @param heldBytes the size up to which events are kept, at any age, while a named consumer has not
  *     committed them. Default: 1 GiB. Range: 0 to 16 GiB.
  */

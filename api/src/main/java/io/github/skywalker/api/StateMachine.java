@@ -157,7 +157,7 @@ public interface StateMachine {
    * Effects}. At most one machine of a group has them. The result must not change. Default: empty.
    * Thread: any.
    *
-   * <p>The feed is stored with checkpoints. So at each start, such a machine loads the newest
+   * <p>The feed is stored with checkpoints. So after a crash, such a machine loads the newest
    * checkpoint and executes the log after it, whatever {@link #executedUpTo} returns.
    */
   default Optional<FeedOptions> feedOptions() {

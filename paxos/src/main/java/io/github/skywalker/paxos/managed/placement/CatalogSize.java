@@ -4,7 +4,13 @@ import com.google.common.collect.HashMultiset;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides how many members the catalog has. Rules G13, W6. */
+/**
+ * Decides how many members the catalog has. Rules G13, W6.
+ *
+ * <p>Witnesses count only up to the number of full nodes, and only beside at least two of them. A
+ * catalog that was founded with more than {@link #MOST} members keeps the largest odd number that
+ * the rules allow.
+ */
 final class CatalogSize {
 
   /** The number of members up to which the catalog grows. */
