@@ -147,6 +147,15 @@
         <peers.systems>etcd,rheakv</peers.systems>
       </properties>
     </profile>
+    <!-- Compares their latencies under a steady load. -->
+    <profile>
+      <id>steady</id>
+      <properties>
+        <jraft.version>${rheakv.version}</jraft.version>
+        <peers.command>store steady</peers.command>
+        <peers.systems>etcd,rheakv</peers.systems>
+      </properties>
+    </profile>
     <!-- Compares the change feed with the watch of etcd. -->
     <profile>
       <id>feed</id>

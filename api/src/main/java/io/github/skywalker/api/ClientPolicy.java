@@ -10,7 +10,8 @@ package io.github.skywalker.api;
  * }</pre>
  *
  * <p>The node to which a client is connected asks for each request, and about once a second for
- * each subscription. So the answers may change at any time. A refused request has no effect, and
+ * each subscription. So the answers may change at any time. A subscription to a type finds a group
+ * that it may follow from now on within about ten seconds. A refused request has no effect, and
  * ends with {@link Status#CONFLICT}. Calls on a {@link Node}, and messages between groups, are not
  * checked.
  *
@@ -43,7 +44,7 @@ public interface ClientPolicy {
   }
 
   /**
-   * Returns whether an action is allowed. An exception refuses the request, and is logged.
+   * Returns whether an action is allowed. An exception counts as false, and is logged.
    *
    * @param client the name in the client's certificate, see {@link TlsOptions#clientUri(String,
    *     String)}; empty if the certificate has none, or the node does not use TLS

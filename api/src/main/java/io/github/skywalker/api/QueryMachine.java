@@ -1,5 +1,7 @@
 package io.github.skywalker.api;
 
+import java.util.Optional;
+
 /** A state machine that answers {@link Node#query}, and the queries of clients. */
 public interface QueryMachine extends StateMachine {
   /**
@@ -12,4 +14,16 @@ public interface QueryMachine extends StateMachine {
    *     NodeException}, and the group continues.
    */
   byte[] query(byte[] question) throws Exception;
+
+  /**
+   * Captures the present state for a question that takes long, so that it delays no command. The
+   * answer has the same consistency, and the same position in the feed, as one of {@link #query}.
+   * Thread: apply loop.
+   *
+   * @return empty if {@link #query} answers this question, which is the default
+   * @throws Exception as {@link #query}
+   */
+  default Optional<CapturedQuery> captureQuery(byte[] question) throws Exception {
+    return Optional.empty();
+  }
 }

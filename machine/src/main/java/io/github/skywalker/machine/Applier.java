@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.api.CapturedQuery;
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
@@ -12,6 +14,7 @@ import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -397,7 +400,14 @@ public final class Applier {
     return digests;
   }
 
-  /** Returns a future that completes when all snapshots and digests are closed. Thread: any. */
+  /** See {@link QueryMachine#captureQuery}. The caller closes the result. Thread: apply loop. */
+  public Optional<CapturedQuery> captureQuery(QueryMachine machine, byte[] question)
+      throws Exception {
+    // The node may have closed the loop that would answer it.
+    return stopped ? Optional.empty() : machine.captureQuery(question).map(captured::add);
+  }
+
+  /** Returns a future that completes when all captured states are closed. Thread: any. */
   public CompletableFuture<Void> capturesClosed() {
     return captured.closed();
   }

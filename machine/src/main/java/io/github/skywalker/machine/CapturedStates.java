@@ -1,10 +1,14 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.StateDigest;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** Counts the snapshots and digests of a group's machines that are not closed yet. Thread: any. */
+/**
+ * Counts the snapshots, digests and queries of a group's machines that are not closed yet. Thread:
+ * any.
+ */
 final class CapturedStates {
   /** Guarded by this object. */
   private int open;
@@ -31,6 +35,26 @@ final class CapturedStates {
       public void close() {
         try {
           digest.close();
+        } finally {
+          remove();
+        }
+      }
+    };
+  }
+
+  /** Counts a query until the returned one is closed. */
+  CapturedQuery add(CapturedQuery query) {
+    add();
+    return new CapturedQuery() {
+      @Override
+      public byte[] answer() throws Exception {
+        return query.answer();
+      }
+
+      @Override
+      public void close() {
+        try {
+          query.close();
         } finally {
           remove();
         }

@@ -161,13 +161,19 @@ final class ClientPolicyTest {
     policy =
         (name, action, group) -> {
           if (group.equals("other/1")) {
-            throw new IllegalStateException("thrown by the test");
+            return throwUndeclared(new IOException("thrown by the test"));
           }
           return true;
         };
 
     assertRefused(client.handle("other/1").propose(bytes("x")).join());
     assertEquals(Status.OK, client.handle("own/1").propose(bytes("x")).join().status());
+  }
+
+  /** Throws a checked exception, as code in other languages of the JVM can. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> boolean throwUndeclared(Exception failure) throws E {
+    throw (E) failure;
   }
 
   /** Collects the events and the deletions. */
@@ -242,6 +248,18 @@ final class ClientPolicyTest {
       subscription.started().join();
     }
     return seen.all;
+  }
+
+  @Test
+  void aSubscriptionToATypeFindsAGroupThatIsGrantedLater() {
+    Seen seen = new Seen();
+    try (FeedSubscription subscription =
+        client.feeds().type(EmittingList.TYPE).fromOldest().listen(seen)) {
+      subscription.started().join();
+      policy = PrefixPolicy.builder().grantAll("", "").build();
+
+      Wait.seconds(15).until(() -> seen.all.equals(List.of("own/1", "other/1")));
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.github.skywalker.coordination;
 
 import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Mirror;
 import java.nio.ByteBuffer;
@@ -79,7 +80,11 @@ public final class Watch implements AutoCloseable {
         none -> {},
         failure -> {
           session.failed(failure);
-          session.environment.schedule(session.retryNanos, this::subscribe);
+          // A refusal lasts until an operator changes the options or the policy of the nodes.
+          boolean isRefused =
+              failure instanceof FeedException end && end.reason() == FeedException.Reason.REFUSED;
+          session.environment.schedule(
+              isRefused ? session.leaseNanos : session.retryNanos, this::subscribe);
         });
   }
 

@@ -358,7 +358,7 @@ final class Session<T> {
     if (denial == null || (oldest != null && oldest.sequence < denial.getSequence())) {
       return;
     }
-    ProposeResult refused = ProposeResult.of(Status.CONFLICT, denial.getDetail());
+    ProposeResult refused = ProposeResult.of(Status.CONFLICT, key + ": " + denial.getDetail());
     ProposeResult unknown =
         ProposeResult.of(
             Status.TIMEOUT,

@@ -14,6 +14,7 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.FeedCodec;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Reading;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -55,10 +56,9 @@ public final class GroupCalls {
    * @param known the other fields of the answer
    * @throws IllegalArgumentException if the group has no feed
    */
-  public static Supplier<byte[]> question(Group group, FeedCall call, FeedAnswer known) {
+  public static Supplier<Reading<byte[]>> question(Group group, FeedCall call, FeedAnswer known) {
     GroupCalls calls = new GroupCalls(group);
-    return calls.ifActive(
-        () -> calls.answer(call.getQuery()).mergeFrom(known).build().toByteArray());
+    return calls.ifActive(() -> calls.ask(call.getQuery(), known));
   }
 
   /**
@@ -125,15 +125,19 @@ public final class GroupCalls {
         "group " + group.id() + " has not started, or has not reached FeedOptions.sinceVersion");
   }
 
-  private FeedAnswer.Builder answer(FeedCall.Query query) {
-    byte[] value =
-        group
-            .reads()
-            .question(OptionalInt.of(machine.machineId()), query.getQuestion().toByteArray())
-            .get();
-    return FeedAnswer.newBuilder()
-        .setValue(UnsafeByteOperations.unsafeWrap(value))
-        .setNewest(feed.events().newest());
+  /** Thread: apply loop, so that the position belongs to the state that is asked. */
+  private Reading<byte[]> ask(FeedCall.Query query, FeedAnswer known) {
+    FeedAnswer.Builder answer = known.toBuilder().setNewest(feed.events().newest());
+    return group
+        .reads()
+        .question(OptionalInt.of(machine.machineId()), query.getQuestion().toByteArray())
+        .get()
+        .then(
+            value ->
+                answer
+                    .setValue(UnsafeByteOperations.unsafeWrap(value.get()))
+                    .build()
+                    .toByteArray());
   }
 
   /* Consumers. */

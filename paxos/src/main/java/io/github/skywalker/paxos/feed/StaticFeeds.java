@@ -21,7 +21,6 @@ import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +81,10 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
   private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {
     try {
       ReadConsistency consistency = ReadConsistency.valueOf(call.getQuery().getConsistency());
-      Supplier<byte[]> question = GroupCalls.question(group, call, FeedAnswer.getDefaultInstance());
-      return group.reads().begin(consistency, null, question::get).thenApply(FeedCalls::parse);
+      return group
+          .reads()
+          .ask(consistency, GroupCalls.question(group, call, FeedAnswer.getDefaultInstance()))
+          .thenApply(FeedCalls::parse);
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));

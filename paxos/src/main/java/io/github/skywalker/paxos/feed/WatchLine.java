@@ -37,6 +37,10 @@ final class WatchLine {
 
   private static final int RESULT_OVERHEAD_BYTES = 64;
   private static final int MAX_SILENT_TICKS = 10;
+
+  /** Under a policy, a subscriber of a type lists its groups again after this many ticks. */
+  private static final int LISTING_TICKS = 10;
+
   private static final Logger log = LoggerFactory.getLogger(WatchLine.class);
 
   final long id;
@@ -106,7 +110,7 @@ final class WatchLine {
       end();
       return false;
     }
-    watches.values().forEach(watch -> watch.tellsProgress = true);
+    watches.values().forEach(watch -> watch.ticks++);
     due.addAll(watches.values());
     answer(true);
     return true;
@@ -193,8 +197,8 @@ final class WatchLine {
     final EventCursor cursor;
     @Nullable Group replica;
 
-    /** Whether a new position is a result even without selected events. */
-    boolean tellsProgress;
+    /** After a tick, a new position is a result even without selected events. */
+    int ticks;
 
     /** The result that ends the watch without events; null if there is none yet. */
     private Result.@Nullable Builder verdict;
@@ -259,7 +263,8 @@ final class WatchLine {
       }
       if (wanted.hasAdditions()) {
         long additions = server.groups.additions();
-        return additions == wanted.getAdditions()
+        boolean mayHaveNewRights = ticks >= LISTING_TICKS && server.groups.hasChangingRights(from);
+        return additions == wanted.getAdditions() && !mayHaveNewRights
             ? null
             : result(additions < 0 ? Result.Kind.ELSEWHERE : Result.Kind.EVENTS, "");
       }
@@ -293,7 +298,7 @@ final class WatchLine {
       }
       boolean hasMoved = cursor.number() > wanted.getAfter().getNumber();
       if (events.getEventsCount() > 0
-          || (hasMoved && (tellsProgress || stop != EventCursor.Stop.END))) {
+          || (hasMoved && (ticks > 0 || stop != EventCursor.Stop.END))) {
         return events.setGroup(group.id()).setUpTo(cursor.position());
       }
       switch (stop) {

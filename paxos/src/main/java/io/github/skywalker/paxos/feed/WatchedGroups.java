@@ -39,6 +39,11 @@ public interface WatchedGroups {
   /** Finds the group of a watch. */
   Place find(FeedPoll.Watch watch, Requester from);
 
+  /** Returns whether a subscriber can get further groups by a change of the policy. */
+  default boolean hasChangingRights(Requester from) {
+    return false;
+  }
+
   /**
    * Returns a number that grows with each new managed group; -1 if this node would not learn of
    * one.

@@ -135,7 +135,12 @@ public final class Group {
     this.survey = new ReplicaSurvey(context, services, this::view, life, applier);
     this.reads =
         new GroupReads(
-            context, services.limits().reads(), services.limits().results(), applier, this::step);
+            context,
+            services.limits().reads(),
+            services.limits().results(),
+            applier,
+            () -> resources.loops().ofQueries(id),
+            this::step);
     this.changes =
         new ChangeRequests(
             context, resources.storage().boot(), this::view, versions::whyTooOld, this::step);

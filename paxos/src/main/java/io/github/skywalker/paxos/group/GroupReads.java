@@ -2,9 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.network.requests.HeldOutputs;
@@ -13,7 +11,6 @@ import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
-import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.storage.disk.SpillStore;
@@ -29,6 +26,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -86,19 +84,50 @@ public final class GroupReads {
       this.deadlineNanos = deadlineNanos;
     }
 
-    void run(Long applied, SpillStore store) {
+    /** Returns the rest of the read if it belongs on a thread for queries; otherwise null. */
+    @Nullable Reading<?> run(Long applied, SpillStore store) {
       try {
-        result = function == null ? applied : function.call();
-        result = isOfLibrary ? result : store.holdIfLarge(result);
+        Object found = function == null ? applied : function.call();
+        if (found instanceof Reading<?> reading) {
+          if (reading.release() != null) {
+            return reading;
+          }
+          found = reading.result().get();
+        }
+        keep(found, store);
       } catch (Throwable fault) {
-        MemoryAlarm.check(fault);
-        thrown = fault;
+        keep(fault);
+      } finally {
+        if (function != null) {
+          boolean unused =
+              Thread.interrupted(); // Set by the function; it would disturb the machines.
+        }
       }
+      return null;
+    }
+
+    /** Computes the result from a captured state, unless nobody waits for it. */
+    void finish(Reading<?> captured, SpillStore store) {
+      try {
+        if (failure == null) {
+          keep(captured.result().get(), store);
+        }
+      } catch (Throwable fault) {
+        keep(fault);
+      } finally {
+        boolean unused = Thread.interrupted();
+      }
+    }
+
+    private void keep(@Nullable Object found, SpillStore store) {
+      result = isOfLibrary ? found : store.holdIfLarge(found);
       hasRun = true;
-      if (function != null) {
-        boolean unused =
-            Thread.interrupted(); // Set by the function; it would disturb the machines.
-      }
+    }
+
+    private void keep(Throwable fault) {
+      MemoryAlarm.check(fault);
+      thrown = fault;
+      hasRun = true;
     }
 
     /** Has no effect on a read that was answered before. */
@@ -143,6 +172,9 @@ public final class GroupReads {
     /** Whether the batch waits in the queue of the machines, and so cannot be given up. */
     volatile boolean awaitsMachines;
 
+    /** Whether the batch waits only for the answers from captured states. */
+    volatile boolean isCaptured;
+
     final AtomicBoolean ended = new AtomicBoolean();
 
     Batch(ReadConsistency consistency, Read first) {
@@ -164,13 +196,36 @@ public final class GroupReads {
 
     void run() {
       Long applied = applier.appliedUpTo();
+      List<Runnable> captured = new ArrayList<>(0);
       for (Read read : reads) {
-        if (read.failure == null) {
-          read.run(applied, results);
+        Reading<?> rest = read.failure == null ? read.run(applied, results) : null;
+        if (rest != null) {
+          captured.add(() -> finish(read, rest));
         }
       }
-      if (!end()) {
-        // The group has ended during a function, whose answer must still be released.
+      if (captured.isEmpty()) {
+        endAfterFunctions();
+        return;
+      }
+      // The batch keeps its places until its last read has run, which bounds the captured states.
+      answer(reads.stream().filter(read -> read.hasRun).toList(), false);
+      isCaptured = true;
+      Executor lane = queryLane.get();
+      captured.forEach(lane::execute);
+      lane.execute(this::endAfterFunctions);
+    }
+
+    /** Thread: the lane of the group's queries. */
+    private void finish(Read read, Reading<?> captured) {
+      read.finish(captured, results);
+      if (read.hasRun) {
+        answer(List.of(read), false);
+      }
+      Objects.requireNonNull(captured.release()).run();
+    }
+
+    private void endAfterFunctions() {
+      if (!end()) { // The group has ended during a function, whose answer must still be released.
         answer(reads.stream().filter(read -> read.result instanceof HeldBytes).toList(), false);
       }
     }
@@ -191,6 +246,8 @@ public final class GroupReads {
   private final Consumer<Event> step;
   private final Quota places;
   private final SpillStore results;
+  private final Questions questions;
+  private final Supplier<Executor> queryLane;
 
   /** The batches that take further reads, at most one of each kind. Guarded by itself. */
   private final List<Batch> open = new ArrayList<>(0);
@@ -218,6 +275,7 @@ public final class GroupReads {
    *
    * @param ofNode bounds the reads of all groups of the node together
    * @param results holds the large answers until their futures complete
+   * @param queryLane runs the captured queries of the group in their order
    * @param step steps the replica; called on the group loop
    */
   GroupReads(
@@ -225,7 +283,10 @@ public final class GroupReads {
       NodeQuota ofNode,
       SpillStore results,
       Applier applier,
+      Supplier<Executor> queryLane,
       Consumer<Event> step) {
+    this.questions = new Questions(context, applier);
+    this.queryLane = queryLane;
     this.results = results;
     this.context = context;
     this.clock = context.clock();
@@ -251,10 +312,10 @@ public final class GroupReads {
   private <T extends @Nullable Object> CompletableFuture<T> begin(
       ReadConsistency consistency,
       @Nullable Duration timeout,
-      @Nullable Callable<T> function,
+      @Nullable Callable<?> function,
       boolean isOfLibrary) {
     if (context.isWitness()) {
-      return CompletableFuture.failedFuture(refusalOfWitness());
+      return CompletableFuture.failedFuture(questions.refusalOfWitness());
     }
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
     if (!places.take(0)) {
@@ -267,7 +328,7 @@ public final class GroupReads {
     } else {
       Batch created = join(consistency, read);
       if (created != null) {
-        context.loop().execute(() -> ask(created));
+        context.loop().execute(() -> close(created));
       }
     }
     return (CompletableFuture<T>) future;
@@ -303,10 +364,19 @@ public final class GroupReads {
    * @param machineId empty for the first machine that answers queries
    * @throws NodeException if the group has no such machine
    */
-  public Supplier<byte[]> question(OptionalInt machineId, byte[] question) {
-    var unused = machineToAsk(machineId);
-    // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
-    return () -> answerOf(machineToAsk(machineId), question);
+  public Supplier<Reading<byte[]>> question(OptionalInt machineId, byte[] question) {
+    return questions.of(machineId, question);
+  }
+
+  /** Begins a read whose result may be computed on a thread for queries. */
+  public <T> CompletableFuture<T> ask(ReadConsistency consistency, Supplier<Reading<T>> question) {
+    return begin(consistency, null, question::get, false);
+  }
+
+  /** Like {@link #ask}, with the rules of {@link #libraryRead}. */
+  public <T> CompletableFuture<T> libraryAsk(
+      ReadConsistency consistency, Supplier<Reading<T>> question) {
+    return begin(consistency, null, question::get, true);
   }
 
   /**
@@ -317,59 +387,9 @@ public final class GroupReads {
   public CompletableFuture<byte[]> query(
       OptionalInt machineId, byte[] question, ReadConsistency consistency) {
     try {
-      return begin(consistency, null, question(machineId, question)::get);
+      return ask(consistency, question(machineId, question));
     } catch (NodeException absent) {
       return CompletableFuture.failedFuture(absent);
-    }
-  }
-
-  private QueryMachine machineToAsk(OptionalInt machineId) {
-    for (StateMachine machine : applier.machines()) {
-      if (machine instanceof QueryMachine asked
-          && (machineId.isEmpty() || machineId.getAsInt() == asked.machineId())) {
-        return asked;
-      }
-    }
-    throw context.isWitness() ? refusalOfWitness() : noSuchMachine(machineId);
-  }
-
-  private NodeException refusalOfWitness() {
-    return failure(Status.INVALID_NODE, NoMachine.refusal(context.node()));
-  }
-
-  private NodeException noSuchMachine(OptionalInt machineId) {
-    List<Integer> others =
-        applier.machines().stream()
-            .filter(QueryMachine.class::isInstance)
-            .map(StateMachine::machineId)
-            .toList();
-    int group = context.options().id();
-    return new NodeException(
-        Status.CONFLICT,
-        others.isEmpty()
-            ? "No machine of group " + group + " implements QueryMachine"
-            : "Group "
-                + group
-                + " has no QueryMachine with the id "
-                + machineId.orElseThrow()
-                + ". Ask one of "
-                + others
-                + ".");
-  }
-
-  private byte[] answerOf(QueryMachine machine, byte[] question) {
-    try {
-      return Objects.requireNonNull(machine.query(question), "its answer is null");
-    } catch (Exception failed) {
-      NodeException why =
-          new NodeException(
-              Status.CONFLICT,
-              "The machine of group "
-                  + context.options().id()
-                  + " has not answered the query: "
-                  + failed);
-      why.initCause(failed);
-      throw why;
     }
   }
 
@@ -391,7 +411,7 @@ public final class GroupReads {
   }
 
   /** Closes a batch, and asks for its read index. Thread: group loop. */
-  private void ask(Batch batch) {
+  private void close(Batch batch) {
     synchronized (open) {
       open.remove(batch);
     }
@@ -456,7 +476,9 @@ public final class GroupReads {
           failure(
               Status.TIMEOUT,
               batch.awaitsMachines
-                  ? "the machines have not applied the read index in time"
+                  ? batch.isCaptured
+                      ? "the machine has not answered from its captured state in time"
+                      : "the machines have not applied the read index in time"
                   : "the read index was not found in time. The group does not take part yet on this"
                       + " node, or no majority has answered");
     }

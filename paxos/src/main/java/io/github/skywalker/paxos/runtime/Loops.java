@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,6 +52,9 @@ public final class Loops implements AutoCloseable {
   private static final Lanes.Limits MACHINE_LIMITS =
       new Lanes.Limits(Duration.ofMillis(100), Duration.ofMillis(2), 128);
 
+  private static final Lanes.Limits QUERY_LIMITS =
+      new Lanes.Limits(Duration.ofMillis(10), Duration.ofMillis(2), 16);
+
   /** Long tasks are normal in the background, and many at once would slow down the log's disk. */
   private static final Lanes.Limits BACKGROUND_LIMITS =
       new Lanes.Limits(Duration.ofMillis(100), Duration.ofSeconds(1), 16);
@@ -80,6 +84,11 @@ public final class Loops implements AutoCloseable {
   private final RunLoop writer;
   private final GroupLanes checkpoints;
   private final GroupLanes digests;
+  private final Lanes.Surroundings surroundings;
+
+  /** Null until a machine captures a query, which most never do. Guarded by {@code this}. */
+  private @Nullable GroupLanes queries;
+
   private final @Nullable ManagedLoops managed;
   private final TaskLoop callbackLoop;
   private final Executor callbacks;
@@ -106,6 +115,7 @@ public final class Loops implements AutoCloseable {
       }
     }
     Lanes.Surroundings node = new Lanes.Surroundings(world.clock(), groups.get(0), world::loop);
+    this.surroundings = node;
     this.checkpoints = backgroundLanes(name + "-checkpoints", node);
     this.digests = backgroundLanes(name + "-digests", node);
     this.managed =
@@ -246,6 +256,19 @@ public final class Loops implements AutoCloseable {
     return managed != null && group == Catalog.GROUP ? managed.catalogFiles : digests.of(group);
   }
 
+  /** Returns the loop that answers the captured queries of a group. */
+  public synchronized Executor ofQueries(int group) {
+    if (queries == null) {
+      String name = threadPrefix + "queries";
+      queries = new GroupLanes(new Lanes(name, world.loop(name), QUERY_LIMITS, surroundings));
+    }
+    return queries.of(group);
+  }
+
+  private synchronized Optional<Lanes> queries() {
+    return Optional.ofNullable(queries).map(started -> started.all);
+  }
+
   /** Returns the loop that joins a managed cluster, and places its groups. */
   public RunLoop ofManagement() {
     return Objects.requireNonNull(managed, "The node is not managed").management;
@@ -365,6 +388,7 @@ public final class Loops implements AutoCloseable {
     all.add(writer);
     all.addAll(checkpoints.all.loops());
     all.addAll(digests.all.loops());
+    queries().ifPresent(lanes -> all.addAll(lanes.loops()));
     if (managed != null) {
       all.add(managed.management);
       all.addAll(managed.catalog.loops());
@@ -398,6 +422,7 @@ public final class Loops implements AutoCloseable {
     // A machine is closed only after its snapshots and digests, which may wait behind another's.
     checkpoints.all.passBlocked(nanos);
     digests.all.passBlocked(nanos);
+    queries().ifPresent(lanes -> lanes.passBlocked(nanos));
   }
 
   /** Like {@link World#await}, but an interrupt does not end the wait, and stays set. */
@@ -423,6 +448,7 @@ public final class Loops implements AutoCloseable {
     apply.forEach(Lanes::prepareToClose);
     checkpoints.all.prepareToClose();
     digests.all.prepareToClose();
+    queries().ifPresent(Lanes::prepareToClose);
     if (managed != null) {
       managed.groupTypes.all.prepareToClose();
     }
@@ -453,6 +479,7 @@ public final class Loops implements AutoCloseable {
     apply.forEach(lanes -> writers.removeAll(lanes.loops()));
     writers.remove(callbackLoop);
     writers.removeAll(digests.all.loops());
+    queries().ifPresent(lanes -> writers.removeAll(lanes.loops()));
     return close(writers, 0);
   }
 

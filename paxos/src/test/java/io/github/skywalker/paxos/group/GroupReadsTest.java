@@ -90,6 +90,7 @@ class GroupReadsTest {
           new NodeQuota("read barriers on this node", 100, 0),
           SpillStore.onHeap(),
           applier,
+          () -> machineTasks::add,
           steps::add);
 
   private CompletableFuture<Long> read() {

@@ -12,6 +12,8 @@ import io.github.skywalker.api.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,6 +188,34 @@ public final class Codecs<C, Q, R> {
   private static NodeException notTyped() {
     return new NodeException(
         Status.OK, "The reply is not that of a TypedMachine; check the group and the machine id");
+  }
+
+  /**
+   * Returns the query in a question, for {@link io.github.skywalker.api.QueryMachine#captureQuery}.
+   *
+   * @return empty if it cannot be decoded. {@link TypedMachine#query} refuses such a question.
+   */
+  public Optional<Q> queryOf(byte[] question) {
+    try {
+      return Optional.ofNullable(queries.decode(question));
+    } catch (IOException | RuntimeException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Computes the result of a query, and encodes it or its {@link RefusedException}.
+   *
+   * @throws Exception any other exception of the computation
+   */
+  public byte[] answer(Callable<R> computation) throws Exception {
+    R result;
+    try {
+      result = computation.call();
+    } catch (RefusedException refusal) {
+      return encodeRefusal(refusal);
+    }
+    return encodeResult(result);
   }
 
   /** Null becomes an empty result, because the command has had its effect. */

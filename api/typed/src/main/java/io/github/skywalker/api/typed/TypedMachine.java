@@ -75,13 +75,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
 
   @Override
   public final byte[] query(byte[] question) throws Exception {
-    R result;
-    try {
-      result = answer(decode(codecs.queries, question, "query"));
-    } catch (RefusedException refusal) {
-      return codecs.encodeRefusal(refusal);
-    }
-    return codecs.encodeResult(result);
+    return codecs.answer(() -> answer(decode(codecs.queries, question, "query")));
   }
 
   /** The refusal omits the error, whose text can depend on the version of a library. */

@@ -20,8 +20,6 @@ final class Chart {
   private static final int TOP = 40;
   private static final int BOTTOM = 50;
   private static final int ROW = 18;
-  private static final List<String> COLOURS =
-      List.of("#1f77b4", "#d62728", "#2ca02c", "#9467bd", "#ff7f0e", "#8c564b", "#17becf");
 
   private final Svg svg = new Svg(WIDTH, HEIGHT);
   private final Map<String, List<Result>> lines = new LinkedHashMap<>();
@@ -79,7 +77,7 @@ final class Chart {
   }
 
   private void draw(String name, List<Result> results, int number) {
-    String colour = COLOURS.get(number % COLOURS.size());
+    String colour = Svg.colour(number);
     StringBuilder points = new StringBuilder();
     results.stream()
         .sorted(Comparator.comparingInt(result -> result.work().window()))
@@ -90,14 +88,8 @@ final class Chart {
               points.append(String.format(Locale.ROOT, "%.1f,%.1f ", at, height));
               svg.add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>", at, height, colour);
             });
-    svg.add(
-        "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
-        points.toString().strip(), colour);
-    double row = TOP + ROW * (number + 1.0);
-    svg.add(
-        "<rect x=\"%d\" y=\"%.1f\" width=\"10\" height=\"10\" fill=\"%s\"/>",
-        WIDTH - RIGHT + ROW, row - 9, colour);
-    svg.text(WIDTH - RIGHT + 2.0 * ROW, row, "start", name);
+    svg.line(points.toString().strip(), number);
+    svg.legend(WIDTH - RIGHT + ROW, TOP, name, number);
   }
 
   private double across(double x) {

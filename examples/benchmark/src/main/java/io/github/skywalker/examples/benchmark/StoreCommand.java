@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
 /** The command {@code store}. */
 @Command(
     name = "store",
+    subcommands = SteadyCommand.class,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = "Measures a key-value store with its state in RocksDB. Needs Linux.")
@@ -31,7 +32,7 @@ final class StoreCommand {
   /** A volume with less free space has other users, whom a full disk would harm. */
   private static final int MIN_FREE_PERCENT = 90;
 
-  private interface Measurement {
+  interface Measurement {
     void run(Path directory) throws IOException;
   }
 
@@ -252,14 +253,14 @@ final class StoreCommand {
         stores.data, directory -> comparison.run(programs, directory.toAbsolutePath(), out));
   }
 
-  private static int positive(String option, int value) {
+  static int positive(String option, int value) {
     if (value < 1) {
       throw new IllegalArgumentException(option + " must be at least 1; got " + value);
     }
     return value;
   }
 
-  private static int measure(Path data, Measurement measurement) throws IOException {
+  static int measure(Path data, Measurement measurement) throws IOException {
     String system = System.getProperty("os.name");
     if (!system.equals("Linux")) {
       throw new IOException("The command store needs Linux; this system is " + system + ".");

@@ -1,9 +1,14 @@
 package io.github.skywalker.examples.benchmark;
 
+import java.util.List;
 import java.util.Locale;
 
 /** An SVG image with a white background. */
 final class Svg {
+
+  private static final int ROW = 18;
+  private static final List<String> COLOURS =
+      List.of("#1f77b4", "#d62728", "#2ca02c", "#9467bd", "#ff7f0e", "#8c564b", "#17becf");
 
   private final StringBuilder text = new StringBuilder();
 
@@ -32,6 +37,27 @@ final class Svg {
   /** Adds a grey line. */
   void grid(double x1, double y1, double x2, double y2) {
     add("<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#ddd\"/>", x1, y1, x2, y2);
+  }
+
+  /** Returns the colour of a series with a number. */
+  static String colour(int series) {
+    return COLOURS.get(series % COLOURS.size());
+  }
+
+  /** Adds the line of a series through points such as {@code 1,2 3,4}. */
+  void line(String points, int series) {
+    add(
+        "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
+        points, colour(series));
+  }
+
+  /** Adds the row of a series to a legend with an upper left corner. */
+  void legend(double x, double y, String name, int series) {
+    double row = y + ROW * (series + 1.0);
+    add(
+        "<rect x=\"%.1f\" y=\"%.1f\" width=\"10\" height=\"10\" fill=\"%s\"/>",
+        x, row - 9, colour(series));
+    text(x + ROW, row, "start", name);
   }
 
   /** Ends and returns the image. */

@@ -90,6 +90,22 @@ final class StoreCommandTest {
 
   @Test
   @Tag("long")
+  void aSteadyLoadContinuesBesideRangesAndAKilledMember(@TempDir Path charts) throws IOException {
+    Path chart = charts.resolve("steady.svg");
+    assertEquals(
+        0,
+        execute(
+            "store steady --keys=1000 --rate=100 --warmup=1s --duration=2s"
+                + " --java-options=-XX:TieredStopAtLevel=1 --chart="
+                + chart),
+        err::toString);
+    assertPrinted("stores nothing +alone +p50 .* 0 failed");
+    assertPrinted("skywalker +member returns +p50 .* 0 failed");
+    assertEquals(2, Files.readString(chart).split("<polyline", -1).length - 1);
+  }
+
+  @Test
+  @Tag("long")
   void subscribersAndASecondGroupGetAllPuts() {
     assertEquals(
         0,

@@ -71,6 +71,11 @@ final class DeferredCommits {
     isWoken = true;
   }
 
+  /** Returns whether a commit now would contain only whole instances. */
+  boolean isBetweenInstances() {
+    return !isWoken;
+  }
+
   /** Ends a query. */
   void onAnswered() {
     if (!isWoken && database.hasSlowPages() && !database.isWriting()) {

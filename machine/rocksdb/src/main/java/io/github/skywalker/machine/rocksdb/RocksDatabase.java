@@ -95,7 +95,7 @@ public final class RocksDatabase implements AutoCloseable {
     }
     requireUsable();
     try {
-      return db.reader.get(key, null);
+      return db.reader.get(key, null, true);
     } catch (IOException error) {
       throw fail(error);
     }
@@ -108,7 +108,7 @@ public final class RocksDatabase implements AutoCloseable {
   public List<Row> page(byte[] from, byte[] to, int limit) {
     await(lastWrite);
     try {
-      return db.reader.page(from, to, limit, pending);
+      return db.reader.page(from, to, limit, pending, null);
     } catch (IOException error) {
       throw fail(error);
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Effects;
@@ -54,7 +55,9 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   private final Optional<Takeover> takeover;
   private final DeferredCommits commits;
 
+  private final Codecs<C, Q, R> codecs;
   private final boolean wakesUp;
+  private final boolean hasSnapshotQueries;
 
   /** Changed and used only with the lock of {@link #commits}, except to end its waits. */
   private volatile RocksDatabase database;
@@ -93,6 +96,9 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     this.database = requireNonNull(database, "database");
     this.commits = new DeferredCommits(database);
     this.typed = new Transactions(codecs);
+    this.codecs = codecs;
+    // A subclass with another type of queries has this method as a bridge.
+    this.hasSnapshotQueries = overrides("answersFromSnapshot", Object.class);
   }
 
   private boolean overrides(String name, Class<?>... parameters) {
@@ -115,12 +121,22 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   protected abstract R apply(C command, KeyValueStore state, Execution execution) throws Exception;
 
   /**
-   * Answers a query. It delays the next command, so it must be fast.
+   * Answers a query. It delays the next command, so it must be fast, unless {@link
+   * #answersFromSnapshot} has chosen it.
    *
    * @throws RefusedException to refuse the query
    * @throws Exception any other exception fails the query, as in {@link QueryMachine#query}
    */
   protected abstract R answer(Q query, KeyValueReader state) throws Exception;
+
+  /**
+   * Returns whether a query takes long, such as one for a large range. {@link #answer} then gets a
+   * snapshot of the state, and runs on another thread, at the same time as later commands and other
+   * queries. So the machine and its codecs must be safe for that. Default: false.
+   */
+  protected boolean answersFromSnapshot(Q query) {
+    return false;
+  }
 
   /**
    * Takes the result of a message that this machine has sent. Its changes are stored also on a full
@@ -254,6 +270,20 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     } finally {
       commits.lock.unlock();
     }
+  }
+
+  @Override
+  public final Optional<CapturedQuery> captureQuery(byte[] question) throws IOException {
+    Optional<Q> query = hasSnapshotQueries ? codecs.queryOf(question) : Optional.empty();
+    if (query.isEmpty() || !answersFromSnapshot(query.get())) {
+      return Optional.empty();
+    }
+    SnapshotQuery.Answering answering = state -> codecs.answer(() -> answer(query.get(), state));
+    return afterCommit(
+        () ->
+            commits.isBetweenInstances()
+                ? Optional.of(new SnapshotQuery(database, answering))
+                : Optional.empty());
   }
 
   @Override

@@ -46,7 +46,7 @@ final class RocksReader {
 
   /** Returns the last stored instance; 0 for an empty database. */
   long storedInstance() throws IOException {
-    byte[] record = get(RocksFiles.APPLIED, null);
+    byte[] record = get(RocksFiles.APPLIED, null, true);
     if (record == null && !isEmpty()) {
       throw new DamageException("the record of its last instance is missing");
     }
@@ -67,13 +67,15 @@ final class RocksReader {
         });
   }
 
-  byte @Nullable [] get(byte[] key, @Nullable Snapshot snapshot) throws IOException {
+  byte @Nullable [] get(byte[] key, @Nullable Snapshot snapshot, boolean fillsCache)
+      throws IOException {
     return guard.<byte @Nullable []>use(
         () -> {
           if (snapshot == null) {
             return db.get(key);
           }
-          try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+          try (ReadOptions reading =
+              new ReadOptions().setSnapshot(snapshot).setFillCache(fillsCache)) {
             return db.get(reading, key);
           }
         });
@@ -96,7 +98,8 @@ final class RocksReader {
   }
 
   /** Like {@link RocksDatabase#page}, for the stored records with some changes. */
-  List<Row> page(byte[] from, byte[] to, int limit, Changes changes) throws IOException {
+  List<Row> page(byte[] from, byte[] to, int limit, Changes changes, @Nullable Snapshot snapshot)
+      throws IOException {
     if (limit <= 0 || !Keys.isBefore(from, to)) {
       return List.of();
     }
@@ -104,21 +107,24 @@ final class RocksReader {
     return guard.use(
         () -> {
           try (ReadOptions reading =
-              new ReadOptions().setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
+              new ReadOptions()
+                  .setSnapshot(snapshot)
+                  .setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
             return reader.read(db, reading).rows();
           } catch (RocksDBException failure) {
             Status status = failure.getStatus();
             if (status == null || status.getCode() != Status.Code.Incomplete) {
               throw failure;
             }
-            return readOverTombstones(reader);
+            return readOverTombstones(reader, snapshot);
           }
         });
   }
 
-  private List<Row> readOverTombstones(PageReader reader) throws RocksDBException {
+  private List<Row> readOverTombstones(PageReader reader, @Nullable Snapshot snapshot)
+      throws RocksDBException {
     long began = System.nanoTime();
-    try (ReadOptions reading = new ReadOptions()) {
+    try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot)) {
       Page page = reader.read(db, reading);
       byte[] from = reader.from();
       byte[] end = page.end();

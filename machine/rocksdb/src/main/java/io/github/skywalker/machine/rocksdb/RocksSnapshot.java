@@ -27,7 +27,7 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Like {@link RocksDatabase#get}. */
   public byte @Nullable [] get(byte[] key) {
     try {
-      return RocksFiles.isReserved(key) ? null : database.db().reader.get(key, moment());
+      return RocksFiles.isReserved(key) ? null : database.db().reader.get(key, moment(), false);
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
@@ -39,6 +39,24 @@ public final class RocksSnapshot implements AutoCloseable {
       return database.db().reader.page(from, to, limit, moment());
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
+    }
+  }
+
+  /** Like {@link #get}, but uses the cache like the reads of commands. */
+  byte @Nullable [] getForQuery(byte[] key) {
+    try {
+      return database.db().reader.get(key, moment(), true);
+    } catch (IOException failure) {
+      throw database.fail(failure);
+    }
+  }
+
+  /** Like {@link #page}, but uses the cache and handles deleted keys like the reads of commands. */
+  List<Row> pageForQuery(byte[] from, byte[] to, int limit) {
+    try {
+      return database.db().reader.page(from, to, limit, new Changes(), moment());
+    } catch (IOException failure) {
+      throw database.fail(failure);
     }
   }
 

@@ -3,7 +3,6 @@ package io.github.skywalker.machine.rocksdb;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -25,8 +24,8 @@ final class Transaction implements KeyValueStore {
   static final byte[] END = {PREFIX + 1};
 
   // These numbers decide which commands are refused, so all releases must agree on them.
-  private static final int MAX_BYTES = 16 << 20;
-  private static final int ROW_BYTES = 128;
+  static final int MAX_BYTES = 16 << 20;
+  static final int ROW_BYTES = 128;
   private static final int DELETED_RANGE_BYTES = 256 << 10;
 
   private static final int MAX_PAGE_ROWS = 4096;
@@ -52,30 +51,20 @@ final class Transaction implements KeyValueStore {
   @Override
   public List<Row> range(byte[] from, byte @Nullable [] to, int limit) {
     requireOpen();
-    if (limit < 0) {
-      throw new RefusedException("The limit of a range must not be negative; got " + limit);
-    }
-    List<Row> rows = new ArrayList<>();
-    long bytes = 0;
+    RangeRows rows = new RangeRows(limit);
     byte[] end = storedEnd(to);
     byte[] next = stored(from);
     int pageRows = Math.min(limit, MAX_PAGE_ROWS);
-    while (rows.size() < limit && Keys.isBefore(next, end)) {
+    while (rows.missing() > 0 && Keys.isBefore(next, end)) {
       Section section = read(next, end, pageRows);
-      for (Iterator<Row> each = section.rows().iterator();
-          each.hasNext() && rows.size() < limit; ) {
+      for (Iterator<Row> each = section.rows().iterator(); each.hasNext() && rows.missing() > 0; ) {
         Row row = each.next();
-        byte[] key = Arrays.copyOfRange(row.key(), 1, row.key().length);
-        bytes += (long) ROW_BYTES + key.length + row.value().length;
-        if (bytes > MAX_BYTES) {
-          throw new RefusedException("The rows of a range exceed 16 MiB; use a lower limit");
-        }
-        rows.add(new Row(key, row.value().clone()));
+        rows.add(row.key(), row.value().clone());
       }
       next = section.end();
       pageRows = Math.min(2 * pageRows, MAX_PAGE_ROWS); // The changes may hide many rows.
     }
-    return rows;
+    return rows.all();
   }
 
   /** All rows before a key, from the start of a read. */
@@ -209,7 +198,7 @@ final class Transaction implements KeyValueStore {
     return stored;
   }
 
-  private static byte[] storedEnd(byte @Nullable [] to) {
+  static byte[] storedEnd(byte @Nullable [] to) {
     return to == null ? END : stored(to);
   }
 }

@@ -254,7 +254,8 @@ class RocksFilesTest {
         await("the compaction of level 0", () -> first.stream().filter(Files::exists).count() < 4);
         start(() -> db.writer.write(change(1), 2)).get(60, SECONDS);
         for (int i = 0; i < STOPPING_FILES; i++) {
-          assertEquals((80 << 20) / STOPPING_FILES, db.reader.get(bytes("key" + i), null).length);
+          assertEquals(
+              (80 << 20) / STOPPING_FILES, db.reader.get(bytes("key" + i), null, true).length);
         }
       } finally {
         db.close();

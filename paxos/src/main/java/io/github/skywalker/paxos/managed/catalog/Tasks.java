@@ -1,8 +1,11 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import com.google.common.base.Throwables;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -82,15 +85,22 @@ public final class Tasks {
                     busy.remove(key);
                     ended.run();
                   } else if (!isStopped) {
-                    failed(
-                        key,
-                        description
-                            + " has failed: "
-                            + Throwables.getRootCause(failure).getMessage(),
-                        failure);
+                    failed(key, description + " has failed: " + reasonOf(failure), failure);
                   }
                 },
                 loop);
+  }
+
+  /**
+   * Describes the failure of a step. The library explains its own in an {@link IOException} or a
+   * {@link NodeException}. Any other one may come from the application.
+   */
+  public static String reasonOf(Throwable failure) {
+    Throwable cause = Throwables.getRootCause(failure);
+    return (cause instanceof IOException || cause instanceof NodeException)
+            && cause.getMessage() != null
+        ? cause.getMessage()
+        : ExceptionText.quote(cause);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.replicas;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
@@ -23,6 +24,7 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -324,7 +326,7 @@ public final class LocalReplicas {
     int id = row.getId();
     GroupOptions.Builder builder = GroupOptions.builder(id);
     try {
-      type.configure(builder);
+      callType(type, builder);
       listen.accept(builder);
       GroupOptions group =
           builder
@@ -340,6 +342,17 @@ public final class LocalReplicas {
       failures.configured(row, false);
       MachineLife.discard(id, builder.machines());
       throw failed;
+    }
+  }
+
+  /** Marks the message of an exception, because reports name the root cause of a failure. */
+  private static void callType(GroupType type, GroupOptions.Builder builder) throws IOException {
+    try {
+      type.configure(builder);
+    } catch (Exception failed) {
+      IOException quoted = new IOException(ExceptionText.quote(Throwables.getRootCause(failed)));
+      quoted.addSuppressed(failed);
+      throw quoted;
     }
   }
 

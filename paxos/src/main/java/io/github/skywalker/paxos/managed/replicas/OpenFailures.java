@@ -1,19 +1,15 @@
 package io.github.skywalker.paxos.managed.replicas;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.monitoring.HealthCheck.Unopened;
 import io.github.skywalker.paxos.monitoring.PeerReplicas;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.ExceptionText;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -77,15 +73,7 @@ public final class OpenFailures {
         hasOpenedAny = true;
       }
     } else if (row.getId() != Catalog.GROUP) {
-      Throwable cause = Throwables.getRootCause(failure);
-      boolean isOfLibrary =
-          (cause instanceof IOException || cause instanceof NodeException)
-              && !failedTypes.getOrDefault(row.getType(), Set.of()).contains(row.getId());
-      reasons.put(
-          row.getId(),
-          isOfLibrary
-              ? Objects.requireNonNullElse(cause.getMessage(), cause.toString())
-              : ExceptionText.quote(cause));
+      reasons.put(row.getId(), Tasks.reasonOf(failure));
     }
   }
 

@@ -40,7 +40,7 @@ final class ClientRights {
     }
     try {
       return policy.allows(from.clientName(), action, group);
-    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError failure) {
+    } catch (Exception | AssertionError | LinkageError | StackOverflowError failure) {
       if (failures.tryAcquire()) {
         log.error("The ClientPolicy has failed, so a request for {} is refused.", action, failure);
       }

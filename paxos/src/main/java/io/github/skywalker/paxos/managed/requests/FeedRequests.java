@@ -111,6 +111,11 @@ public final class FeedRequests implements WatchedGroups {
   }
 
   @Override
+  public boolean hasChangingRights(Requester from) {
+    return rights.restrict(from);
+  }
+
+  @Override
   public long additions() {
     Group catalog = view.local(Catalog.GROUP);
     return catalog != null && view.works(view.self()) && view.reachesMajority(catalog)

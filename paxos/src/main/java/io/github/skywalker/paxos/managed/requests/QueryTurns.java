@@ -8,6 +8,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Reading;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
@@ -58,7 +59,11 @@ final class QueryTurns {
    * @return the answer: a small array, or {@link HeldBytes} that the caller must release
    */
   CompletableFuture<Object> ask(
-      Requester from, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+      Requester from,
+      long id,
+      Group group,
+      ReadConsistency consistency,
+      Supplier<Reading<byte[]>> query) {
     Turn turn = new Turn(from.isClient() ? from.owner() : from, id, group, consistency, query);
     turn.run();
     return turn.answer;
@@ -70,10 +75,15 @@ final class QueryTurns {
     final long id;
     final Group group;
     final ReadConsistency consistency;
-    final Supplier<byte[]> query;
+    final Supplier<Reading<byte[]>> query;
     final CompletableFuture<Object> answer = new CompletableFuture<>();
 
-    Turn(Object sender, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+    Turn(
+        Object sender,
+        long id,
+        Group group,
+        ReadConsistency consistency,
+        Supplier<Reading<byte[]>> query) {
       this.sender = sender;
       this.id = id;
       this.group = group;
@@ -81,12 +91,16 @@ final class QueryTurns {
       this.query = query;
     }
 
+    private Object answerUnlessWaiting(Supplier<byte[]> machine) {
+      return mustWait(this) ? NOT_ASKED : hold(this, machine.get());
+    }
+
     @Override
     public void run() {
       var unused =
           group
               .reads()
-              .libraryRead(consistency, () -> mustWait(this) ? NOT_ASKED : hold(this, query.get()))
+              .libraryAsk(consistency, () -> query.get().then(this::answerUnlessWaiting))
               .whenComplete(
                   (result, failure) -> {
                     if (failure != null) {

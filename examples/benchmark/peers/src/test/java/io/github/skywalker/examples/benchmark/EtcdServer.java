@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A process of etcd with its default options. */
+/** A process of etcd with its default options, and room for 8 GiB. */
 final class EtcdServer implements Closeable {
   // The numbers of fields in the messages of etcd's API.
   private static final int STATUS_HEADER = 1;
@@ -42,6 +42,7 @@ final class EtcdServer implements Closeable {
                   "--advertise-client-urls=" + url(clientPort),
                   "--listen-peer-urls=" + url(listenPort),
                   "--initial-advertise-peer-urls=" + url(peerPort),
+                  "--quota-backend-bytes=" + (8L << 30),
                   "--logger=zap",
                   "--log-level=error")
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)

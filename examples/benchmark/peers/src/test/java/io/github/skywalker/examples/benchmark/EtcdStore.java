@@ -3,10 +3,12 @@ package io.github.skywalker.examples.benchmark;
 import static io.github.skywalker.examples.benchmark.EtcdMessages.bytes;
 import static io.github.skywalker.examples.benchmark.EtcdMessages.encode;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.examples.benchmark.load.Durations;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.store.Put;
+import io.github.skywalker.examples.benchmark.store.Server;
 import io.github.skywalker.examples.benchmark.store.StoreWorker;
 import io.github.skywalker.examples.benchmark.store.WatchedStore;
 import io.github.skywalker.examples.benchmark.system.FreePorts;
@@ -15,6 +17,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,6 +28,8 @@ final class EtcdStore implements WatchedStore {
   private static final int PUT_VALUE = 2;
   private static final int TXN_SUCCESS = 2;
   private static final int OPERATION_PUT = 2;
+  private static final int RANGE_END = 2;
+  private static final int KEYS_ONLY = 8;
   private static final int RANGE_ROWS = 2;
   private static final int ROW_VALUE = 5;
 
@@ -46,11 +51,16 @@ final class EtcdStore implements WatchedStore {
     List<Integer> peerPorts = ports.subList(SystemUnderTest.NODES, ports.size());
     for (int i = 0; i < clientPorts.size(); i++) {
       int port = peerPorts.get(i);
+      int clientPort = clientPorts.get(i);
       servers.add(
-          new EtcdServer(
-              clientPorts.get(i), port, port, peerPorts, directory.resolve("node-" + port)));
+          new Server(
+              () ->
+                  new EtcdServer(
+                      clientPort, port, port, peerPorts, directory.resolve("node-" + port))));
     }
-    return awaitLeader(clientPorts);
+    int leader = awaitLeader(clientPorts);
+    Collections.swap(servers, 0, clientPorts.indexOf(leader)); // The last server may be killed.
+    return leader;
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -94,6 +104,17 @@ final class EtcdStore implements WatchedStore {
     return leader
         .call("/etcdserverpb.KV/Range", encode(KEY, ByteString.copyFrom(key)))
         .thenApply(range -> bytes(bytes(range, RANGE_ROWS), ROW_VALUE).toByteArray());
+  }
+
+  @Override
+  public CompletableFuture<?> range(byte[] from, int limit) {
+    // With an open end, etcd would count all further keys. Like the library, it returns no values.
+    ByteString end = ByteString.copyFrom(Longs.toByteArray(Longs.fromByteArray(from) + limit));
+    return leader.call(
+        "/etcdserverpb.KV/Range",
+        encode(KEY, ByteString.copyFrom(from))
+            .concat(encode(RANGE_END, end))
+            .concat(encode(KEYS_ONLY, 1)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rhea.options.RocksDBOptions;
 import com.alipay.sofa.jraft.rhea.options.StoreEngineOptions;
 import com.alipay.sofa.jraft.rhea.storage.KVEntry;
 import com.alipay.sofa.jraft.rhea.util.Constants;
+import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.benchmark.store.Put;
 import io.github.skywalker.examples.benchmark.store.Store;
 import io.github.skywalker.examples.benchmark.store.StoreWorker;
@@ -103,6 +104,11 @@ final class RheaStore implements Store {
   @Override
   public CompletableFuture<byte[]> get(byte[] key) {
     return client.get(key).thenApply(value -> value == null ? new byte[0] : value);
+  }
+
+  @Override
+  public CompletableFuture<?> range(byte[] from, int limit) {
+    return client.scan(from, Longs.toByteArray(Longs.fromByteArray(from) + limit), true, false);
   }
 
   @Override

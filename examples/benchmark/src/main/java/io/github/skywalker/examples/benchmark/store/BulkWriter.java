@@ -24,6 +24,10 @@ final class BulkWriter {
   private static final int FILL_KEYS = 128;
 
   private static final int FILL_BYTES = 16 << 10;
+
+  /** Exceeds each number of keys, so that its multiples reach all keys. */
+  private static final long PRIME = 2_654_435_761L;
+
   private static final Duration REST = Duration.ofMillis(10);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -31,12 +35,18 @@ final class BulkWriter {
    * The course of a load.
    *
    * @param longestPause the longest time between two acknowledgements, in the order of the requests
+   * @param longestWait the longest time from an attempt to its answer
    * @param failures the number of attempts that were refused or timed out
    * @param firstFailure the reason for the first of them; empty if there is none
    */
-  record Outcome(Duration time, Duration longestPause, long failures, String firstFailure) {}
+  record Outcome(
+      Duration time,
+      Duration longestPause,
+      Duration longestWait,
+      long failures,
+      String firstFailure) {}
 
-  private record Request(List<Put> puts, CompletableFuture<?> answer) {}
+  private record Request(List<Put> puts, long sentAt, CompletableFuture<?> answer) {}
 
   private final Store store;
   private final DataSet data;
@@ -73,6 +83,17 @@ final class BulkWriter {
                     .toList());
   }
 
+  /** Writes all keys in an order that spreads each table over all keys, as most real loads do. */
+  Outcome fillScattered() throws IOException {
+    int each = Math.max(1, Math.min(FILL_KEYS, FILL_BYTES / data.valueBytes()));
+    return write(
+        (data.keys() - 1L) / each + 1,
+        i ->
+            LongStream.range(i * each, Math.min((i + 1) * each, data.keys()))
+                .mapToObj(earlier -> data.put(earlier * PRIME % data.keys()))
+                .toList());
+  }
+
   /** Overwrites random keys, one in each request, with values of a total size. */
   Outcome overwrite(long bytes) throws IOException {
     return write(bytes / data.valueBytes(), i -> List.of(data.randomPut()));
@@ -84,6 +105,7 @@ final class BulkWriter {
     long acknowledgedAt = begun;
     long shownAt = begun;
     long longestPause = 0;
+    long longestWait = 0;
     long failures = 0;
     String firstFailure = "";
     long done = 0;
@@ -95,6 +117,7 @@ final class BulkWriter {
       String failure = awaitFailure(oldest);
       long now = System.nanoTime();
       longestPause = Math.max(longestPause, now - acknowledgedAt);
+      longestWait = Math.max(longestWait, now - oldest.sentAt());
       if (failure.isEmpty()) {
         done++;
         acknowledgedAt = now;
@@ -121,12 +144,13 @@ final class BulkWriter {
     return new Outcome(
         Duration.ofNanos(acknowledgedAt - begun),
         Duration.ofNanos(longestPause),
+        Duration.ofNanos(longestWait),
         failures,
         firstFailure);
   }
 
   private Request send(List<Put> puts) {
-    return new Request(puts, store.put(puts));
+    return new Request(puts, System.nanoTime(), store.put(puts));
   }
 
   /** Waits for the answer. Returns the reason of a failure; empty after a success. */

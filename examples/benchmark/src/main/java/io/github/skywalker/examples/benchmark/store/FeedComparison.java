@@ -79,6 +79,7 @@ public record FeedComparison(
                 ? List.of(Kind.values())
                 : List.of(Kind.DELAY, Kind.STEADY, Kind.BURST);
         workers.add(worker);
+        worker.ask(StoreWorker.FILL);
         kinds.forEach(kind -> all.add(new Series(name, kind, worker, new ArrayList<>())));
       }
       all.sort(Comparator.comparing(Series::kind));

@@ -5,6 +5,7 @@ import io.github.skywalker.client.Client;
 import io.github.skywalker.client.RemoteGroup;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,11 @@ public class RemoteStore implements Store {
     return group
         .query(StoreMachine.CODECS.query(key), ReadConsistency.LINEARIZABLE)
         .thenApply(StoreMachine.CODECS::result);
+  }
+
+  @Override
+  public CompletableFuture<?> range(byte[] from, int limit) {
+    return get(ByteBuffer.allocate(from.length + Integer.BYTES).put(from).putInt(limit).array());
   }
 
   @Override

@@ -12,4 +12,9 @@ public interface Store extends Closeable {
 
   /** Reads a key linearizably. The value of a missing key is empty. */
   CompletableFuture<byte[]> get(byte[] key);
+
+  /** Reads the rows from a key on, linearizably. The default fails, for a store without ranges. */
+  default CompletableFuture<?> range(byte[] from, int limit) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("no ranges"));
+  }
 }

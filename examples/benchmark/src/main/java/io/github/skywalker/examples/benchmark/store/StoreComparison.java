@@ -60,6 +60,7 @@ public record StoreComparison(
         List<String> command = new ArrayList<>(programs.get(name));
         command.addAll(StoreWorker.arguments(directory.resolve(name), data, window));
         entrants.add(new Entrant(name, ChildProcess.start(command), new ArrayList<>()));
+        entrants.get(entrants.size() - 1).worker.ask(StoreWorker.FILL);
       }
       measure(entrants, out);
       report(entrants, out);

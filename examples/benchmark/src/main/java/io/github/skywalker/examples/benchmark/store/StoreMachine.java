@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.store;
 
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
@@ -10,15 +11,21 @@ import io.github.skywalker.machine.rocksdb.RocksMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** A key-value store. A command sets keys, and a query reads one. */
+/** A key-value store. A command sets keys. A query has a key, and for a range also its limit. */
 class StoreMachine extends RocksMachine<List<Put>, byte[], byte[]> {
   static final Codecs<List<Put>, byte[], byte[]> CODECS =
       new Codecs<>(new PutsCodec(), new BytesCodec(), new BytesCodec());
 
   static final byte[] EMPTY = {};
+
+  /** With this system property, the machine drops its puts, and so shows the cost of all else. */
+  static final String STORES_NOTHING = "benchmark.storesNothing";
+
+  private final boolean stores = !Boolean.getBoolean(STORES_NOTHING);
 
   StoreMachine(RocksDatabase database) {
     super(database, CODECS);
@@ -26,15 +33,25 @@ class StoreMachine extends RocksMachine<List<Put>, byte[], byte[]> {
 
   @Override
   protected byte[] apply(List<Put> puts, KeyValueStore state, Execution execution) {
-    for (Put put : puts) {
+    for (Put put : stores ? puts : List.<Put>of()) {
       state.put(put.key(), put.value());
     }
     return EMPTY;
   }
 
   @Override
-  protected byte[] answer(byte[] key, KeyValueReader state) {
-    return Objects.requireNonNullElse(state.get(key), EMPTY);
+  protected boolean answersFromSnapshot(byte[] query) {
+    return query.length > Long.BYTES;
+  }
+
+  /** The answer to a range is the number of its rows. */
+  @Override
+  protected byte[] answer(byte[] query, KeyValueReader state) {
+    if (query.length <= Long.BYTES) {
+      return Objects.requireNonNullElse(state.get(query), EMPTY);
+    }
+    int limit = ByteBuffer.wrap(query).getInt(Long.BYTES);
+    return Ints.toByteArray(state.range(Arrays.copyOf(query, Long.BYTES), null, limit).size());
   }
 
   /** Writes each key and each value after its length. */

@@ -28,11 +28,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The process with the client of one store in a {@link StoreComparison}. It starts the servers and
- * writes all keys. Then it answers each line with a duration by a load of that length, and runs the
- * {@link FeedLoads}.
+ * The process with the client of one store in a {@link StoreComparison}. It starts the servers.
+ * Then it answers each line with a duration by a load of that length, and runs the {@link
+ * FeedLoads} and the {@link SteadyLoads}.
  */
 public final class StoreWorker implements Target {
+  /** The request to write all keys. */
+  static final String FILL = "fill";
+
   /** The request to read some keys. */
   static final String CHECK = "check";
 
@@ -47,8 +50,10 @@ public final class StoreWorker implements Target {
   private final Store store;
   private final DataSet data;
   private final Load load;
+  private final SteadyLoads steady;
 
-  private StoreWorker(Store store, DataSet data, int window) {
+  private StoreWorker(Store store, DataSet data, int window, List<Closeable> servers) {
+    this.steady = new SteadyLoads(store, data, servers);
     this.store = store;
     this.data = data;
     this.load =
@@ -87,8 +92,8 @@ public final class StoreWorker implements Target {
         new DataSet(Integer.parseInt(arguments.get(1)), Integer.parseInt(arguments.get(2)));
     List<Closeable> servers = new ArrayList<>();
     try (Store store = system.start(Files.createDirectories(Path.of(arguments.get(0))), servers)) {
-      new BulkWriter(store, data, System.err::println).fill();
-      StoreWorker worker = new StoreWorker(store, data, Integer.parseInt(arguments.get(3)));
+      StoreWorker worker =
+          new StoreWorker(store, data, Integer.parseInt(arguments.get(3)), servers);
       out.println(ChildProcess.READY);
       BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -115,12 +120,19 @@ public final class StoreWorker implements Target {
           List.of(
               main.getName(), SERVER, directory.resolve("node-" + i).toString(), addresses.get(i)));
       command.addAll(addresses);
-      servers.add(ChildProcess.start(command)::kill);
+      servers.add(new Server(() -> ChildProcess.start(command)::kill));
     }
     return addresses;
   }
 
   private String answer(String line) throws IOException {
+    if (line.startsWith(SteadyLoads.REQUEST)) {
+      return steady.answer(line);
+    }
+    if (line.equals(FILL)) {
+      new BulkWriter(store, data, System.err::println).fill();
+      return ChildProcess.READY;
+    }
     if (line.equals(CHECK)) {
       data.check(store);
       return ChildProcess.READY;

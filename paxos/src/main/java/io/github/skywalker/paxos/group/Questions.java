@@ -1,0 +1,105 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.CapturedQuery;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.NoMachine;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+
+/** Passes questions to the machines of one group. Thread: any. */
+record Questions(GroupContext context, Applier applier) {
+
+  /** See {@link GroupReads#question}. */
+  Supplier<Reading<byte[]>> of(OptionalInt machineId, byte[] question) {
+    var unused = machineToAsk(machineId);
+    // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
+    return () -> ask(machineToAsk(machineId), question);
+  }
+
+  /** Thread: apply loop. */
+  private Reading<byte[]> ask(QueryMachine machine, byte[] question) {
+    Optional<CapturedQuery> captured = call(() -> applier.captureQuery(machine, question));
+    if (captured.isEmpty()) {
+      return new Reading<>(() -> call(() -> machine.query(question)), null);
+    }
+    return new Reading<>(() -> answerOf(captured.get()), captured.get()::close);
+  }
+
+  private byte[] answerOf(CapturedQuery captured) {
+    try {
+      return Objects.requireNonNull(captured.answer(), "its answer is null");
+    } catch (NodeException failed) {
+      throw failed.status() == Status.UNAVAILABLE ? failed : notAnswered(failed);
+    } catch (Exception failed) {
+      throw notAnswered(failed);
+    }
+  }
+
+  private <T> T call(Callable<T> ofMachine) {
+    try {
+      return Objects.requireNonNull(ofMachine.call(), "its answer is null");
+    } catch (Exception failed) {
+      throw notAnswered(failed);
+    }
+  }
+
+  private NodeException notAnswered(Exception failed) {
+    NodeException why =
+        new NodeException(
+            Status.CONFLICT,
+            "The machine of group "
+                + context.options().id()
+                + " has not answered the query: "
+                + failed);
+    why.initCause(failed);
+    return why;
+  }
+
+  private QueryMachine machineToAsk(OptionalInt machineId) {
+    for (StateMachine machine : applier.machines()) {
+      if (machine instanceof QueryMachine asked
+          && (machineId.isEmpty() || machineId.getAsInt() == asked.machineId())) {
+        return asked;
+      }
+    }
+    throw context.isWitness() ? refusalOfWitness() : noSuchMachine(machineId);
+  }
+
+  NodeException refusalOfWitness() {
+    return new NodeException(
+        Status.INVALID_NODE,
+        "A read barrier in group "
+            + context.options().id()
+            + ": "
+            + NoMachine.refusal(context.node()));
+  }
+
+  private NodeException noSuchMachine(OptionalInt machineId) {
+    List<Integer> others =
+        applier.machines().stream()
+            .filter(QueryMachine.class::isInstance)
+            .map(StateMachine::machineId)
+            .toList();
+    int group = context.options().id();
+    return new NodeException(
+        Status.CONFLICT,
+        others.isEmpty()
+            ? "No machine of group " + group + " implements QueryMachine"
+            : "Group "
+                + group
+                + " has no QueryMachine with the id "
+                + machineId.orElseThrow()
+                + ". Ask one of "
+                + others
+                + ".");
+  }
+}
