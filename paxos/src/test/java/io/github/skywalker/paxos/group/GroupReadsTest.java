@@ -24,6 +24,7 @@ import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ class GroupReadsTest {
         public void close() {}
       };
 
+  private final ArrayDeque<Runnable> queryTasks = new ArrayDeque<>();
   private final GroupOptions options =
       GroupOptions.builder(7)
           .machine(new TestCluster.Recorder())
@@ -90,8 +92,20 @@ class GroupReadsTest {
           new NodeQuota("read barriers on this node", 100, 0),
           SpillStore.onHeap(),
           applier,
-          () -> machineTasks::add,
+          () -> queryTasks::add,
           steps::add);
+
+  private CompletableFuture<String> askCaptured(List<String> calls) {
+    return reads.ask(
+        ReadConsistency.LOCAL,
+        () ->
+            new Reading<>(
+                () -> {
+                  calls.add("answer");
+                  return "found";
+                },
+                () -> calls.add("release")));
+  }
 
   private CompletableFuture<Long> read() {
     return reads.begin(ReadConsistency.LINEARIZABLE, null, null);
@@ -145,6 +159,37 @@ class GroupReadsTest {
     var nextWaits = first.thenApply(instance -> !read().isDone());
     run(callbacks);
     assertTrue(nextWaits.getNow(false), "its callback can read again");
+  }
+
+  @Test
+  void aCapturedQueryKeepsItsPlaceUntilItHasRunAndDelaysNoOtherRead() {
+    List<String> calls = new ArrayList<>();
+    var captured = askCaptured(calls);
+    var plain = reads.begin(ReadConsistency.LOCAL, null, () -> 1L);
+    List.of(groupTasks, machineTasks, callbacks).forEach(GroupReadsTest::run);
+    assertEquals(1L, plain.getNow(null));
+    assertEquals(List.of(), calls);
+    assertEquals(2, reads.pending());
+
+    List.of(queryTasks, callbacks).forEach(GroupReadsTest::run);
+
+    assertEquals("found", captured.getNow(null));
+    assertEquals(List.of("answer", "release"), calls);
+    assertEquals(0, reads.pending());
+  }
+
+  @Test
+  void aCapturedQueryThatHasTimedOutIsOnlyReleased() {
+    List<String> calls = new ArrayList<>();
+    var captured = askCaptured(calls).thenApply(answer -> 0L);
+    List.of(groupTasks, machineTasks).forEach(GroupReadsTest::run);
+
+    pass(LONG);
+    assertEquals(Status.TIMEOUT, failure(captured));
+    List.of(queryTasks, callbacks).forEach(GroupReadsTest::run);
+
+    assertEquals(List.of("release"), calls);
+    assertEquals(0, reads.pending());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
+import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Deployment;
@@ -102,6 +103,16 @@ final class TableCommand implements Callable<Integer> {
       description = "all systems get their load from a client in its own process")
   boolean client;
 
+  @Option(names = "--managed", description = "the library uses the groups of a managed cluster")
+  boolean managed;
+
+  @Option(
+      names = "--own-thread",
+      description =
+          "a thread of the application proposes again after each callback; default: the callback"
+              + " does")
+  boolean ownThread;
+
   @Option(
       names = "--variant",
       paramLabel = "NAME=OPTIONS",
@@ -197,6 +208,9 @@ final class TableCommand implements Callable<Integer> {
     if (client) {
       words.add("--propose-at=" + Workload.ProposeAt.CLIENT);
     }
+    if (managed) {
+      words.add("--managed");
+    }
     words.addAll(options);
     if (noLimit) {
       words.add(Worker.NO_LIMIT);
@@ -207,6 +221,9 @@ final class TableCommand implements Callable<Integer> {
   private List<String> worker(String classPath, String main, List<String> needed) {
     List<String> options = new ArrayList<>(Objects.requireNonNullElse(javaOptions, fixedHeap()));
     options.addAll(needed);
+    if (ownThread) {
+      options.add("-D" + Generator.OWN_THREAD + "=true");
+    }
     List<String> command = new ArrayList<>(ChildProcess.java(classPath));
     if (mode == Workload.Mode.ONE_JVM) {
       command.addAll(options);

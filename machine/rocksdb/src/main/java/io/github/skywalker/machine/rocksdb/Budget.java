@@ -64,6 +64,12 @@ final class Budget {
    */
   private static final int FAST_DATABASES = 16;
 
+  /** Tables go to the disk in such parts, so that no sync of the log waits behind a whole one. */
+  private static final int SYNCED_BYTES = 512 << 10;
+
+  /** RocksDB stops writes at this number of tables in level 0, which is its default. */
+  private static final int STOPPING_TABLES = 36;
+
   private static final int LARGE_BLOCK_BYTES = 256 << 10;
   private static final int SMALL_BLOCK_BYTES = 4 << 10;
 
@@ -95,6 +101,7 @@ final class Budget {
           daemons("rocksdb-compaction-%d"));
 
   final CommitBudget commits;
+  final BackgroundRate background;
 
   /** Each of its two tasks has a thread, because a commit can wait for the check of the space. */
   private final ScheduledExecutorService timer =
@@ -120,7 +127,8 @@ final class Budget {
   private boolean closed;
 
   /** The native library must be loaded. */
-  Budget(long memoryBytes, int threads, int openFiles) {
+  Budget(long memoryBytes, int threads, int openFiles, boolean compactionsYield) {
+    this.background = new BackgroundRate(compactionsYield);
     this.memoryBytes = memoryBytes;
     this.threads = threads;
     this.openFiles = openFiles;
@@ -175,6 +183,9 @@ final class Budget {
     }
     bufferLimit = Math.min(maxBufferBytes(), limit);
     commits.limitTo(limit / 2);
+    background.check(
+        databases.stream().mapToInt(RocksFiles::backlogTables).max().orElse(0),
+        limit != Long.MAX_VALUE);
   }
 
   private long maxBufferBytes() {
@@ -210,6 +221,11 @@ final class Budget {
         .setMemtableWholeKeyFiltering(true)
         .setMemtableMaxRangeDeletions(256)
         .setMaxBackgroundJobs(threads)
+        .setRateLimiter(background.limiter)
+        .setBytesPerSync(SYNCED_BYTES)
+        // WriteDelay slows writes down. RocksDB would refuse them all from its own threshold on.
+        .setLevel0SlowdownWritesTrigger(STOPPING_TABLES)
+        .setLevel0StopWritesTrigger(STOPPING_TABLES)
         .setMaxOpenFiles(filesPerDatabase)
         .setTableCacheNumshardbits(0) // Each shard would round its part of the limit up.
         .setAllowFAllocate(false)
@@ -269,6 +285,7 @@ final class Budget {
 
   /** Counts a write, and checks the write buffers after each fifth of their limit. */
   void onWritten(long bytes) {
+    background.onWritten(bytes);
     long written = writtenSinceCheck.addAndGet(Math.max(bytes, SMALL_BLOCK_BYTES));
     if (written > bufferLimit / 5 && writtenSinceCheck.compareAndSet(written, 0)) {
       flushLargestBuffers();
@@ -310,6 +327,7 @@ final class Budget {
     timer.shutdown();
     commits.finish();
     databases.forEach(RocksFiles::close);
+    background.close();
     buffers.close();
     filter.close();
     cache.close();

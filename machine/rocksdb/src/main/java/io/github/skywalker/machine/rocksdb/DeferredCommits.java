@@ -61,7 +61,7 @@ final class DeferredCommits {
       age = Age.NEW;
       budget.add(this);
     }
-    if (reservedBytes >= batchBytes) {
+    if (reservedBytes >= Math.min(batchBytes, database.db().writer.delay.batchBytes())) {
       startCommit();
     }
   }

@@ -67,6 +67,7 @@ public final class RocksEngine implements AutoCloseable {
 
     private long memoryBytes = 128L << 20;
     private int threads = 2;
+    private boolean compactionsYield = true;
     private int openFiles = 4096;
     private @Nullable Path libraryDirectory;
 
@@ -95,6 +96,17 @@ public final class RocksEngine implements AutoCloseable {
           MAX_THREADS,
           count);
       this.threads = count;
+      return this;
+    }
+
+    /**
+     * Sets whether compactions get the lowest processor priority on Linux, so that requests do not
+     * wait for them. If other threads keep all processors busy for minutes, writes then slow down.
+     * The priority is that of all users of RocksDB in the process, and cannot be raised again.
+     * Default: true.
+     */
+    public Builder compactionsYield(boolean yields) {
+      this.compactionsYield = yields;
       return this;
     }
 
@@ -131,7 +143,7 @@ public final class RocksEngine implements AutoCloseable {
      */
     public RocksEngine build() throws IOException {
       NativeLibrary.load(libraryDirectory);
-      return new RocksEngine(new Budget(memoryBytes, threads, openFiles));
+      return new RocksEngine(new Budget(memoryBytes, threads, openFiles, compactionsYield));
     }
   }
 }

@@ -93,6 +93,14 @@ final class RocksFiles {
         "report its memory", () -> db.getLongProperty("rocksdb.cur-size-active-mem-table"), 0L);
   }
 
+  /** Returns the backlog for the {@link CompactionPace}. Only writes can make a small one grow. */
+  int backlogTables() {
+    int last = writer.delay.tables();
+    return last <= CompactionPace.NORMAL_TABLES
+        ? last
+        : guard.forBudget("count its tables", writer.delay::measure, 0);
+  }
+
   /** Returns the free space of the volume; 0 if it is unknown. */
   long freeBytes() {
     return directory.toFile().getUsableSpace();

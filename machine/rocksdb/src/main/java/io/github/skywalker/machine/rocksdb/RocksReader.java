@@ -25,6 +25,7 @@ final class RocksReader {
   private final RocksGuard guard;
   private final SpaceControl space;
   private final RocksWriter writer;
+  private final BackgroundRate background;
   private final Tombstones tombstones;
   private final CompactRangeOptions compacting;
   private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
@@ -34,6 +35,7 @@ final class RocksReader {
     this.guard = guard;
     this.space = space;
     this.writer = writer;
+    this.background = budget.background;
     this.tombstones = new Tombstones(budget.compactions);
     this.compacting =
         new CompactRangeOptions()
@@ -140,7 +142,12 @@ final class RocksReader {
     guard.call(
         () -> {
           writer.requireNoBackgroundError(); // The compaction begins with a flush.
-          db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
+          background.beginWait(); // Each read of the range is slow until then.
+          try {
+            db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
+          } finally {
+            background.endWait();
+          }
         });
   }
 

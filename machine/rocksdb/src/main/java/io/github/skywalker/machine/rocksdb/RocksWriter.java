@@ -42,6 +42,7 @@ final class RocksWriter {
   private final Budget budget;
   private final SharedVolume volume;
   private final SpaceControl space;
+  final WriteDelay delay;
   private volatile boolean isStopping;
 
   RocksWriter(
@@ -57,11 +58,16 @@ final class RocksWriter {
     this.budget = budget;
     this.volume = volume;
     this.space = space;
+    this.delay = new WriteDelay(db);
   }
 
   /** Writes changes and their last instance atomically. While the disk is full, the call waits. */
   void write(Changes changes, long instance) throws IOException {
     space.delayWrite();
+    if (space.isAmple() && !isStopping()) { // Otherwise compactions may be paused.
+      delay.awaitTurn();
+    }
+    long begunAt = System.nanoTime();
     try (WriteBatch batch = new WriteBatch()) {
       changes.addTo(batch);
       batch.put(RocksFiles.APPLIED, Longs.toByteArray(instance));
@@ -69,6 +75,7 @@ final class RocksWriter {
       if (changes.hasDeletions()) {
         space.deleted.onDeletion();
       }
+      guard.call(() -> delay.onWritten(changes.bytes(), begunAt));
       volume.onWritten(changes.bytes());
       budget.onWritten(changes.bytes());
     } catch (RocksDBException failure) {
@@ -113,7 +120,9 @@ final class RocksWriter {
               "The disk of the database {} is full. Free some space; the group then continues.",
               directory);
         }
+        budget.background.beginWait();
         LockSupport.parkNanos(RETRY_NANOS);
+        budget.background.endWait();
       }
     }
   }
@@ -169,7 +178,16 @@ final class RocksWriter {
 
   private void flushBuffers(FlushOptions how) throws RocksDBException {
     requireNoBackgroundError();
-    db.flush(how);
+    if (!how.waitForFlush()) {
+      db.flush(how);
+      return;
+    }
+    budget.background.beginWait();
+    try {
+      db.flush(how);
+    } finally {
+      budget.background.endWait();
+    }
   }
 
   /**

@@ -37,6 +37,7 @@ final class SpaceControl {
   private volatile List<Table> captured = List.of();
   private volatile boolean isBehind;
   private volatile boolean isWorking;
+  private volatile boolean isAmple;
   private volatile boolean waitsForCheckpoints;
   private boolean isAutomatic;
   private Activity activity = Activity.STOPPED;
@@ -52,6 +53,7 @@ final class SpaceControl {
     this.volume = shared.limits;
     this.deleted = new DeletedSpace(db, shared);
     this.isAutomatic = isAutomatic;
+    this.isAmple = isAutomatic;
     this.top = new TopLevels(db);
   }
 
@@ -75,6 +77,11 @@ final class SpaceControl {
   /** Thread: any. */
   boolean waitsForCheckpoints() {
     return waitsForCheckpoints;
+  }
+
+  /** Returns whether compactions run without regard to the space. Thread: any. */
+  boolean isAmple() {
+    return isAmple;
   }
 
   Demand demand() throws RocksDBException {
@@ -106,7 +113,8 @@ final class SpaceControl {
    */
   Optional<Work> update(Permit permit, long free) throws RocksDBException {
     waitsForCheckpoints = permit == Permit.AFTER_CHECKPOINTS;
-    if (permit == Permit.UNLIMITED) {
+    isAmple = permit == Permit.UNLIMITED;
+    if (isAmple) {
       isBehind = false;
       setAutomatic(isAutomatic || isCompactionPending()); // Each change writes a file.
       return begin(deleted.isDue() ? deleted::compactSlice : null);

@@ -62,7 +62,7 @@ class RocksFilesTest {
   @BeforeEach
   void createBudget() throws IOException {
     NativeLibrary.load(null);
-    budget = new Budget(256 << 20, 2, 32);
+    budget = new Budget(256 << 20, 2, 32, false);
   }
 
   @AfterEach

@@ -24,6 +24,15 @@ public final class Generator {
   private static final int ID_BYTES = 8;
   private static final double NANOS_PER_SECOND = 1e9;
 
+  /** With this system property, a thread of the application starts all operations. */
+  public static final String OWN_THREAD = "benchmark.ownThread";
+
+  /** Null if an operation starts on the thread that has ended the one before. */
+  private final @Nullable ExecutorService own =
+      Boolean.getBoolean(OWN_THREAD)
+          ? Executors.newSingleThreadExecutor(task -> daemon(task, "application"))
+          : null;
+
   private final Target target;
   private final Load load;
   private final Tally tally;
@@ -77,6 +86,9 @@ public final class Generator {
       LockSupport.parkNanos(POLL_NANOS);
     }
     retries.shutdown();
+    if (own != null) {
+      own.shutdown();
+    }
     return tally.answers();
   }
 
@@ -199,6 +211,8 @@ public final class Generator {
         retry(lane);
       } else if (Thread.currentThread() == sender && sending) {
         answeredAtOnce = true;
+      } else if (own != null) {
+        own.execute(lane::go);
       } else {
         lane.go();
       }

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.loads;
 
+import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Effects;
@@ -73,6 +74,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   /** Whether the state is still the one that an earlier machine has stored. */
   private boolean isInherited;
 
+  private int openQueries;
+
   public MixedMachine(
       SimProcess process,
       Fabric fabric,
@@ -143,6 +146,11 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public void close() {
+    if (openQueries != 0) {
+      fabric
+          .judge()
+          .fail("no call of a closed machine", "%d captured queries are open", openQueries);
+    }
     sync();
   }
 
@@ -172,6 +180,29 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       observed.machine.checkUsable("query");
     }
     return transfers.query(question);
+  }
+
+  /** Answers the queries after each second instance on the lane of queries. Rule R7. */
+  @Override
+  public Optional<CapturedQuery> captureQuery(byte[] question) {
+    if (executedUpTo % 2 == 0) {
+      return Optional.empty();
+    }
+    byte[] answer = query(question);
+    openQueries++;
+    fabric.figures().count("captured queries");
+    return Optional.of(
+        new CapturedQuery() {
+          @Override
+          public byte[] answer() {
+            return answer;
+          }
+
+          @Override
+          public void close() {
+            openQueries--;
+          }
+        });
   }
 
   @Override
