@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The entries of a value with one element for each proposal: the entries of sessions have lost
  * their headers, and runs are divided. Skips and failures count these elements. Rule K3.
  *
- * <p>Immutable: a pass that decides about commands returns new ones, with the same indexes.
+ * <p>The lists are never changed: a pass that decides about commands returns new ones, with the
+ * same indexes.
  *
  * @param spans the entries of sessions that have the verdict {@link Verdict#EXECUTE}
  */
@@ -21,12 +22,6 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
 
   /** The commands of one entry of a session: from the index {@code first} to below {@code end}. */
   record Span(SessionStep step, boolean isRun, int first, int end) {}
-
-  Commands {
-    entries = List.copyOf(entries);
-    verdicts = List.copyOf(verdicts);
-    spans = List.copyOf(spans);
-  }
 
   /** Returns the commands in the entries of a value. */
   @NotInlined

@@ -388,8 +388,8 @@ public final class RequestRouter<T> {
       return;
     }
     long now = clock.nanos();
-    Set<Session<T>> changed = new LinkedHashSet<>();
-    Set<Queries<T>> answered = new LinkedHashSet<>();
+    Set<Session<T>> changed = new LinkedHashSet<>(2);
+    Set<Queries<T>> answered = new LinkedHashSet<>(2);
     for (Reply reply : replies) {
       Session<T> session = sessionsById.get(reply.message().getSession());
       Query<T> query = session == null ? queries.get(reply.message().getSession()) : null;

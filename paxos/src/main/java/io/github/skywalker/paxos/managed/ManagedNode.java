@@ -492,7 +492,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   }
 
   private static Duration timeoutOf(@Nullable Group group) {
-    return group == null ? DEFAULT_TIMEOUT : Duration.ofNanos(group.readOnly().patienceNanos());
+    return group == null ? DEFAULT_TIMEOUT : group.options().proposeTimeout();
   }
 
   public Catalog catalog() {
