@@ -4,6 +4,7 @@ import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.testkit.sim.checks.CommandText;
+import io.github.skywalker.util.ExceptionText;
 import java.util.List;
 
 /** Thrown if a machine fails in a {@link Replay}. The cause is the exception of the machine. */
@@ -26,7 +27,7 @@ public final class ReplayFailure extends AssertionError {
   }
 
   private static String message(MachineFailure failure) {
-    StringBuilder text = new StringBuilder(failure.describe());
+    StringBuilder text = new StringBuilder(ExceptionText.withoutMarks(failure.describe()));
     List<FailedCommand.Command> all = failure.commands();
     for (FailedCommand.Command each : all.subList(0, Math.min(all.size(), SHOWN_COMMANDS))) {
       text.append("\n  command ").append(each.number()).append(": ");

@@ -298,7 +298,7 @@ class DifferentialTest {
         .lines()
         .map(
             line ->
-                line.replaceAll("3\\.9.*, built on .*", "VERSION")
+                line.replaceAll("3\\.\\d+\\..*, built on .*", "VERSION")
                     .replaceAll("lop=\\w+", "lop=")
                     .replaceAll("0x\\p{XDigit}+|-?[\\d.]+", "N"))
         .collect(Collectors.toCollection(TreeSet::new));
