@@ -5,7 +5,6 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -17,7 +16,6 @@ import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
-import io.github.skywalker.util.MemoryAlarm;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,114 +49,6 @@ public final class GroupReads {
   /** The pause between two searches for reads that have timed out. */
   static final long SWEEP_NANOS = 100_000_000;
 
-  /** One call of a user. */
-  private static final class Read {
-    /** Null once it has got a large answer, which the batch must not keep alive. */
-    volatile @Nullable CompletableFuture<@Nullable Object> future;
-
-    final long deadlineNanos;
-
-    /** Reads from the machines; null if the user wants only to know the applied instance. */
-    final @Nullable Callable<?> function;
-
-    /** Whether the future is completed like a {@link LibraryCallback}. */
-    final boolean isOfLibrary;
-
-    @Nullable Object result;
-    @Nullable Throwable thrown;
-
-    /** Whether {@link #result} or {@link #thrown} is set. */
-    volatile boolean hasRun;
-
-    /** Why the read has timed out, or its group has ended; null if neither has happened. */
-    volatile @Nullable NodeException failure;
-
-    Read(
-        CompletableFuture<@Nullable Object> future,
-        @Nullable Callable<?> function,
-        long deadlineNanos,
-        boolean isOfLibrary) {
-      this.future = future;
-      this.isOfLibrary = isOfLibrary;
-      this.function = function;
-      this.deadlineNanos = deadlineNanos;
-    }
-
-    /** Returns the rest of the read if it belongs on a thread for queries; otherwise null. */
-    @Nullable Reading<?> run(Long applied, SpillStore store) {
-      try {
-        Object found = function == null ? applied : function.call();
-        if (found instanceof Reading<?> reading) {
-          if (reading.release() != null) {
-            return reading;
-          }
-          found = reading.result().get();
-        }
-        keep(found, store);
-      } catch (Throwable fault) {
-        keep(fault);
-      } finally {
-        if (function != null) {
-          boolean unused =
-              Thread.interrupted(); // Set by the function; it would disturb the machines.
-        }
-      }
-      return null;
-    }
-
-    /** Computes the result from a captured state, unless nobody waits for it. */
-    void finish(Reading<?> captured, SpillStore store) {
-      try {
-        if (failure == null) {
-          keep(captured.result().get(), store);
-        }
-      } catch (Throwable fault) {
-        keep(fault);
-      } finally {
-        boolean unused = Thread.interrupted();
-      }
-    }
-
-    private void keep(@Nullable Object found, SpillStore store) {
-      result = isOfLibrary ? found : store.holdIfLarge(found);
-      hasRun = true;
-    }
-
-    private void keep(Throwable fault) {
-      MemoryAlarm.check(fault);
-      thrown = fault;
-      hasRun = true;
-    }
-
-    /** Has no effect on a read that was answered before. */
-    void answer() {
-      CompletableFuture<@Nullable Object> open = future;
-      if (open == null) {
-        return;
-      }
-      if (!hasRun) {
-        open.completeExceptionally(Objects.requireNonNull(failure));
-      } else if (thrown != null) {
-        open.completeExceptionally(thrown);
-      } else if (!(result instanceof HeldBytes held)) {
-        open.complete(result);
-      } else if (takeFuture()) {
-        if (!isOfLibrary) {
-          HeldOutputs.complete(open, held);
-        } else if (!open.complete(held)) {
-          held.release();
-        }
-      }
-    }
-
-    /** Returns true for the one call that passes a large answer on. */
-    private synchronized boolean takeFuture() {
-      boolean isFirst = future != null;
-      future = null;
-      return isFirst;
-    }
-  }
-
   /** The reads that share one read index. */
   private final class Batch implements WaitingReads {
     final ReadConsistency consistency;
@@ -167,17 +57,14 @@ public final class GroupReads {
     final boolean hasFunctions;
 
     /** Guarded by {@code open} while the batch is in it, and not changed afterwards. */
-    final List<Read> reads = new ArrayList<>();
+    final List<PendingRead> reads = new ArrayList<>();
 
     /** Whether the batch waits in the queue of the machines, and so cannot be given up. */
     volatile boolean awaitsMachines;
 
-    /** Whether the batch waits only for the answers from captured states. */
-    volatile boolean isCaptured;
-
     final AtomicBoolean ended = new AtomicBoolean();
 
-    Batch(ReadConsistency consistency, Read first) {
+    Batch(ReadConsistency consistency, PendingRead first) {
       this.consistency = consistency;
       this.hasFunctions = first.function != null;
       reads.add(first);
@@ -196,37 +83,21 @@ public final class GroupReads {
 
     void run() {
       Long applied = applier.appliedUpTo();
-      List<Runnable> captured = new ArrayList<>(0);
-      for (Read read : reads) {
+      List<CapturedReads.Job> jobs = new ArrayList<>(0);
+      for (PendingRead read : reads) {
         Reading<?> rest = read.failure == null ? read.run(applied, results) : null;
         if (rest != null) {
-          captured.add(() -> finish(read, rest));
+          jobs.add(new CapturedReads.Job(read, rest));
         }
       }
-      if (captured.isEmpty()) {
-        endAfterFunctions();
-        return;
-      }
-      // The batch keeps its places until its last read has run, which bounds the captured states.
-      answer(reads.stream().filter(read -> read.hasRun).toList(), false);
-      isCaptured = true;
-      Executor lane = queryLane.get();
-      captured.forEach(lane::execute);
-      lane.execute(this::endAfterFunctions);
-    }
-
-    /** Thread: the lane of the group's queries. */
-    private void finish(Read read, Reading<?> captured) {
-      read.finish(captured, results);
-      if (read.hasRun) {
-        answer(List.of(read), false);
-      }
-      Objects.requireNonNull(captured.release()).run();
-    }
-
-    private void endAfterFunctions() {
-      if (!end()) { // The group has ended during a function, whose answer must still be released.
+      if (!jobs.isEmpty() && ended.compareAndSet(false, true)) {
+        answer(reads.stream().filter(read -> !read.isCaptured).toList(), true);
+        jobs.forEach(captured::add);
+        context.loop().execute(GroupReads.this::sweepLater);
+      } else if (!end()) {
+        // The group has ended during a function, whose answer or state must still be released.
         answer(reads.stream().filter(read -> read.result instanceof HeldBytes).toList(), false);
+        jobs.forEach(CapturedReads.Job::release);
       }
     }
 
@@ -247,7 +118,7 @@ public final class GroupReads {
   private final Quota places;
   private final SpillStore results;
   private final Questions questions;
-  private final Supplier<Executor> queryLane;
+  private final CapturedReads captured;
 
   /** The batches that take further reads, at most one of each kind. Guarded by itself. */
   private final List<Batch> open = new ArrayList<>(0);
@@ -286,7 +157,7 @@ public final class GroupReads {
       Supplier<Executor> queryLane,
       Consumer<Event> step) {
     this.questions = new Questions(context, applier);
-    this.queryLane = queryLane;
+    this.captured = new CapturedReads(context, results, queryLane, applier::inOrder, this::answer);
     this.results = results;
     this.context = context;
     this.clock = context.clock();
@@ -322,7 +193,7 @@ public final class GroupReads {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
     }
     CompletableFuture<@Nullable Object> future = newFuture(isOfLibrary);
-    Read read = new Read(future, function, clock.nanos() + nanos, isOfLibrary);
+    PendingRead read = new PendingRead(future, function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
       new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.
     } else {
@@ -394,7 +265,7 @@ public final class GroupReads {
   }
 
   /** Adds a read to the open batch of its kind. Returns the batch if it is new. */
-  private @Nullable Batch join(ReadConsistency consistency, Read read) {
+  private @Nullable Batch join(ReadConsistency consistency, PendingRead read) {
     synchronized (open) {
       for (Batch each : open) {
         if (each.consistency == consistency
@@ -428,7 +299,7 @@ public final class GroupReads {
       fail(batch, groupEnd);
     } else {
       long until = batch.reads.get(0).deadlineNanos;
-      for (Read read : batch.reads) {
+      for (PendingRead read : batch.reads) {
         until = read.deadlineNanos - until > 0 ? read.deadlineNanos : until;
       }
       step.accept(new Event.Read(batch, batch.consistency != ReadConsistency.LEASE, until));
@@ -448,7 +319,7 @@ public final class GroupReads {
     waiting.removeIf(batch -> batch.ended.get());
     List<WaitingReads> givenUp = new ArrayList<>();
     for (Batch batch : waiting) {
-      List<Read> late = timeOut(batch);
+      List<PendingRead> late = timeOut(batch);
       if (!batch.awaitsMachines && batch.reads.stream().allMatch(read -> read.failure != null)) {
         givenUp.add(batch);
         batch.end();
@@ -456,7 +327,14 @@ public final class GroupReads {
         answer(late, false);
       }
     }
-    if (waiting.stream().anyMatch(batch -> !batch.ended.get())) {
+    boolean hasCaptured =
+        captured.timeOut(
+            () ->
+                failure(
+                    Status.TIMEOUT,
+                    "its answer from a captured state has taken longer than"
+                        + " GroupOptions.proposeTimeout, or has waited behind other such queries"));
+    if (hasCaptured || waiting.stream().anyMatch(batch -> !batch.ended.get())) {
       sweepLater();
     }
     if (!givenUp.isEmpty()) {
@@ -465,20 +343,18 @@ public final class GroupReads {
   }
 
   /** Marks the reads of a batch whose deadline has passed since the last call, and returns them. */
-  private List<Read> timeOut(Batch batch) {
+  private List<PendingRead> timeOut(Batch batch) {
     long now = clock.nanos();
-    List<Read> late =
+    List<PendingRead> late =
         batch.reads.stream()
             .filter(read -> read.failure == null && read.deadlineNanos - now <= 0)
             .toList();
-    for (Read read : late) {
+    for (PendingRead read : late) {
       read.failure =
           failure(
               Status.TIMEOUT,
               batch.awaitsMachines
-                  ? batch.isCaptured
-                      ? "the machine has not answered from its captured state in time"
-                      : "the machines have not applied the read index in time"
+                  ? "the machines have not applied the read index in time"
                   : "the read index was not found in time. The group does not take part yet on this"
                       + " node, or no majority has answered");
     }
@@ -510,6 +386,7 @@ public final class GroupReads {
   }
 
   private void failWaiting(Supplier<NodeException> why) {
+    captured.failAll(why);
     for (Batch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
       fail(batch, why);
     }
@@ -526,7 +403,7 @@ public final class GroupReads {
    *
    * @param freesPlaces whether each read frees its place, before its user may read again
    */
-  private void answer(List<Read> reads, boolean freesPlaces) {
+  private void answer(List<PendingRead> reads, boolean freesPlaces) {
     AtomicInteger next = new AtomicInteger();
     Runnable task =
         () -> {

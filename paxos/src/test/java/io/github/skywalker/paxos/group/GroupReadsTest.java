@@ -169,7 +169,7 @@ class GroupReadsTest {
     List.of(groupTasks, machineTasks, callbacks).forEach(GroupReadsTest::run);
     assertEquals(1L, plain.getNow(null));
     assertEquals(List.of(), calls);
-    assertEquals(2, reads.pending());
+    assertEquals(1, reads.pending());
 
     List.of(queryTasks, callbacks).forEach(GroupReadsTest::run);
 
@@ -179,17 +179,19 @@ class GroupReadsTest {
   }
 
   @Test
-  void aCapturedQueryThatHasTimedOutIsOnlyReleased() {
+  void aCapturedQueryThatTimesOutBeforeItsTurnReleasesItsStateAndItsPlace() {
     List<String> calls = new ArrayList<>();
     var captured = askCaptured(calls).thenApply(answer -> 0L);
     List.of(groupTasks, machineTasks).forEach(GroupReadsTest::run);
 
     pass(LONG);
-    assertEquals(Status.TIMEOUT, failure(captured));
-    List.of(queryTasks, callbacks).forEach(GroupReadsTest::run);
+    run(machineTasks);
 
-    assertEquals(List.of("release"), calls);
+    assertEquals(Status.TIMEOUT, failure(captured));
     assertEquals(0, reads.pending());
+    assertEquals(List.of("release"), calls);
+    run(queryTasks);
+    assertEquals(List.of("release"), calls);
   }
 
   @Test

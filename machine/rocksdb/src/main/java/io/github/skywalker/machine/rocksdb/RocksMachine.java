@@ -132,7 +132,8 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   /**
    * Returns whether a query takes long, such as one for a large range. {@link #answer} then gets a
    * snapshot of the state, and runs on another thread, at the same time as later commands and other
-   * queries. So the machine and its codecs must be safe for that. Default: false.
+   * queries. So the machine and its codecs must be safe for that. An exception of this method fails
+   * the query. Default: false.
    */
   protected boolean answersFromSnapshot(Q query) {
     return false;

@@ -6,6 +6,7 @@ import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** A query of a {@link RocksMachine} with the state of one commit. Thread: any, one at a time. */
@@ -31,6 +32,8 @@ final class SnapshotQuery implements CapturedQuery, KeyValueReader {
   public byte[] answer() throws Exception {
     try {
       return answering.from(this);
+    } catch (NodeException ofMachine) { // Only the loss of the state makes the library ask again.
+      throw new ExecutionException(ofMachine);
     } finally {
       hasEnded = true;
       requireState(); // The query may have caught the failure of a read.

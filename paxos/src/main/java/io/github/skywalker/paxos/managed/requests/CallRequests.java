@@ -138,7 +138,11 @@ final class CallRequests {
               } else {
                 from.reply(
                     Replies.refusal(
-                        request, Status.CONFLICT, String.valueOf(failure.getMessage())));
+                        request,
+                        Status.CONFLICT,
+                        failure instanceof Error
+                            ? failure.toString()
+                            : String.valueOf(failure.getMessage())));
               }
               attempts.answered(request, 1);
             });

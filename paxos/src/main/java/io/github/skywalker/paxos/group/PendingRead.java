@@ -1,0 +1,122 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.network.requests.HeldOutputs;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.MemoryAlarm;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One read, from the call of its user to its answer. Thread: see {@link GroupReads}. */
+final class PendingRead {
+  /** Null once it has got a large answer, which the batch must not keep alive. */
+  volatile @Nullable CompletableFuture<@Nullable Object> future;
+
+  final long deadlineNanos;
+
+  /** Reads from the machines; null if the user wants only to know the applied instance. */
+  final @Nullable Callable<?> function;
+
+  /** Whether the future is completed like a {@link LibraryCallback}. */
+  final boolean isOfLibrary;
+
+  /** Whether a thread for queries computes the result. Thread: apply loop. */
+  boolean isCaptured;
+
+  @Nullable Object result;
+  @Nullable Throwable thrown;
+
+  /** Whether {@link #result} or {@link #thrown} is set. */
+  volatile boolean hasRun;
+
+  /** Why the read has timed out, or its group has ended; null if neither has happened. */
+  volatile @Nullable NodeException failure;
+
+  PendingRead(
+      CompletableFuture<@Nullable Object> future,
+      @Nullable Callable<?> function,
+      long deadlineNanos,
+      boolean isOfLibrary) {
+    this.future = future;
+    this.isOfLibrary = isOfLibrary;
+    this.function = function;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Returns the rest of the read if it belongs on a thread for queries; otherwise null. */
+  @Nullable Reading<?> run(Long applied, SpillStore store) {
+    try {
+      Object found = function == null ? applied : function.call();
+      if (found instanceof Reading<?> reading) {
+        if (reading.release() != null) {
+          isCaptured = true;
+          return reading;
+        }
+        found = reading.result().get();
+      }
+      keep(found, store);
+    } catch (Throwable fault) {
+      keep(fault);
+    } finally {
+      if (function != null) {
+        boolean unused =
+            Thread.interrupted(); // Set by the function; it would disturb the machines.
+      }
+    }
+    return null;
+  }
+
+  /** Computes the result from a captured state. */
+  void finish(Reading<?> captured, SpillStore store) {
+    try {
+      keep(captured.result().get(), store);
+    } catch (Throwable fault) {
+      keep(fault);
+    } finally {
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  private void keep(@Nullable Object found, SpillStore store) {
+    result = isOfLibrary ? found : store.holdIfLarge(found);
+    hasRun = true;
+  }
+
+  private void keep(Throwable fault) {
+    MemoryAlarm.check(fault);
+    thrown = fault;
+    hasRun = true;
+  }
+
+  /** Has no effect on a read that was answered before. */
+  void answer() {
+    CompletableFuture<@Nullable Object> open = future;
+    if (open == null) {
+      return;
+    }
+    if (!hasRun) {
+      open.completeExceptionally(Objects.requireNonNull(failure));
+    } else if (thrown != null) {
+      open.completeExceptionally(thrown);
+    } else if (!(result instanceof HeldBytes held)) {
+      open.complete(result);
+    } else if (takeFuture()) {
+      if (!isOfLibrary) {
+        HeldOutputs.complete(open, held);
+      } else if (!open.complete(held)) {
+        held.release();
+      }
+    }
+  }
+
+  /** Returns true for the one call that passes a large answer on. */
+  private synchronized boolean takeFuture() {
+    boolean isFirst = future != null;
+    future = null;
+    return isFirst;
+  }
+}
