@@ -1,6 +1,5 @@
 package io.github.skywalker.util;
 
-import com.google.common.base.Ascii;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +44,11 @@ public final class ExceptionText {
         escaped.append(next);
       }
     }
-    return Ascii.truncate(escaped, MAX_CHARACTERS, "...");
+    return truncate(escaped.toString(), MAX_CHARACTERS, "...");
+  }
+
+  private static String truncate(String text, int max, String mark) {
+    return text.length() <= max ? text : text.substring(0, max - mark.length()) + mark;
   }
 
   /** Returns an exception with marks. */
@@ -81,8 +84,7 @@ public final class ExceptionText {
             .replaceAll(
                 found ->
                     Matcher.quoteReplacement(
-                        quote(
-                            found.group(1) + ": " + Ascii.truncate(found.group(2), max / 4, "…"))));
+                        quote(found.group(1) + ": " + truncate(found.group(2), max / 4, "…"))));
     if (brief.length() <= max) {
       return brief;
     }

@@ -450,8 +450,10 @@ public final class HealthCheck {
   /** Whether this node could not vote within a lease, as far as a peer shows. */
   private boolean isLate(GroupView view, int node, PeerGroups.@Nullable Hosted hosted, long now) {
     // Heartbeats that wait behind values on a slow link tell old instances, but get no grant in
-    // time.
-    return (node == view.masterBallot().node() && !grants.holds(node, now))
+    // time. Those of the master may all still wait, and then another peer shows the delay.
+    int master = view.masterBallot().node();
+    boolean showsDelay = node == master || !grants.hears(master, now);
+    return (showsDelay && !grants.holds(node, now))
         || (hosted != null
             && hosted.participation() == Participation.VOTES
             && peers.overdueUpTo(hosted, now) > view.chosenUpTo());

@@ -291,7 +291,9 @@ final class Rules {
       case "util" ->
           outermost.equals(ROOT + "util.Invariant")
               || outermost.equals(ROOT + "util.NotInlined")
-              || (outermost.startsWith(ROOT + "util.Byte") && usesOnlyPureTypes(type, asked));
+              || ((outermost.startsWith(ROOT + "util.Byte")
+                      || outermost.equals(ROOT + "util.ExceptionText"))
+                  && usesOnlyPureTypes(type, asked));
       case "machine" -> usesOnlyPureTypes(type, asked);
       default -> false;
     };
