@@ -48,6 +48,9 @@ final class Handover {
    */
   boolean ask(Event.Retire request, boolean mayRetire, Voters voters, long now) {
     ProposeCallback caller = request.caller();
+    if (released && mayRetire) { // Or it would refuse all others until its deadline.
+      end(Status.TIMEOUT, "the successor has not answered, and this node is master again");
+    }
     if (asked != null) {
       answer(caller, Status.CONFLICT, "another hand-over is in progress");
     } else if (!mayRetire) {
