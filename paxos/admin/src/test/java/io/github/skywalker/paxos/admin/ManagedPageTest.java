@@ -124,6 +124,9 @@ final class ManagedPageTest {
     long instance = node.control().failedCommand(group).join().instance();
 
     open(node);
+    awaitText("problems", "IllegalStateException, at instance " + instance);
+    browser.await("!document.body.innerText.includes('cannot digest')");
+    browser.run("sessionStorage.setItem('token', '" + TOKEN + "')");
     awaitText("problems", "IllegalStateException: cannot digest bad " + NAME);
     String shown = browser.run("return $('problems').innerText");
     assertTrue(shown.contains("at instance " + instance + ";"), shown);
