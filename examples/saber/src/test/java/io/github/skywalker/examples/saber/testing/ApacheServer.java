@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.zookeeper.metrics.impl.DefaultMetricsProvider;
 import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ServerMetrics;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.admin.Commands;
 
@@ -28,7 +26,6 @@ public final class ApacheServer extends Ensemble {
     System.setProperty("zookeeper.extendedTypesEnabled", "true");
     System.setProperty("zookeeper.forceSync", "no");
     System.setProperty("zookeeper.4lw.commands.whitelist", "*");
-    ServerMetrics.metricsProviderInitialized(new DefaultMetricsProvider());
     return new ApacheServer(Files.createDirectories(directory));
   }
 
