@@ -54,7 +54,7 @@ public final class IntactCheckpoint {
   /**
    * Reads the built-in state of the newest usable checkpoint.
    *
-   * @param logBeginsAfter the last instance that is deleted from the log
+   * @param logBeginsAfter the last instance that the start cannot take from the log
    * @param use returns how the start uses the checkpoint of an instance
    * @param canFetch returns whether one of these members can send another state
    * @return null if there is no usable checkpoint

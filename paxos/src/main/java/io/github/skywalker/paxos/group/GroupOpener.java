@@ -310,11 +310,13 @@ public final class GroupOpener {
       Group opened)
       throws IOException {
     boolean trusted = !kept.isLoading(); // Rule C6.
+    // Only a checkpoint replaces a stored state, so the whole log is of no use to such machines.
+    long leastCheckpoint = !trusted && opened.applier().heldUpTo() > 0 ? 1 : 0;
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,
             opened.applier().skips(),
-            store.cleanedUpTo(group.id()),
+            Math.max(leastCheckpoint, store.cleanedUpTo(group.id())),
             instance -> trusted ? useOf(opened.applier(), instance) : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     String mark = kept.damagedFile();
