@@ -51,6 +51,9 @@ final class ManagedScript {
   /** The replicas whose type was told to delete the files of their machines. */
   final Set<Place> removed = new HashSet<>();
 
+  /** How often the type was told so, also if the replica has been opened again since. */
+  final Map<Place, Integer> removals = new HashMap<>();
+
   /** The zones of the next processes; one of three by default. */
   final Map<Host, String> zones = new HashMap<>();
 
@@ -112,6 +115,7 @@ final class ManagedScript {
               @Override
               public void removed(int group) {
                 removed.add(new Place(host, group));
+                removals.merge(new Place(host, group), 1, Integer::sum);
                 onRemoved.accept(new Place(host, group));
               }
             })

@@ -304,14 +304,17 @@ final class RepairsRun {
 
   /** Deletes the directory of a replica, as an operator does. */
   private void release(Host host, int group) {
+    ManagedScript.Place place = new ManagedScript.Place(host, group);
+    int before = cluster.removals.getOrDefault(place, 0);
     try {
       DurableFiles.deleteTree(host.disk(), directory(group));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+    // The node may get the group again at once, and then has new files.
     cluster.await(
         "the deletion of the machine's files",
-        () -> cluster.removed.contains(new ManagedScript.Place(host, group)));
+        () -> cluster.removed.contains(place) || cluster.removals.getOrDefault(place, 0) > before);
   }
 
   /* Failed replicas. Rule G12. */
