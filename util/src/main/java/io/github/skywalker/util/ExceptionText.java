@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /**
  * Quotes the exceptions of the application in texts. Their messages may contain the commands of
  * users, and the texts travel between nodes as parts of longer ones. So a quotation has marks,
- * {@code [[class: message]]}, by which the admin port finds the message and hides it.
+ * {@code [[class: message]]}, by which the admin port finds the message and hides it. A tab follows
+ * the opening brackets. Names have no control characters, so none is taken for a quotation.
  */
 public final class ExceptionText {
 
@@ -15,7 +16,7 @@ public final class ExceptionText {
   private static final int MAX_CHARACTERS = 1_000;
 
   private static final Pattern QUOTATION =
-      Pattern.compile("\\[\\[([^\\s:\\[\\]]+): ([^\\n]*?)\\]\\](?!\\])");
+      Pattern.compile("\\[\\[\\t([^\\s:\\[\\]]+): ([^\\n]*?)\\]\\](?!\\])");
 
   private ExceptionText() {}
 
@@ -24,7 +25,7 @@ public final class ExceptionText {
     String name = thrown.getClass().getName();
     try { // The message is user code too, and may fail.
       String message = thrown.getLocalizedMessage();
-      return line(message == null ? name : name + ": " + message);
+      return line(message == null ? name : name + ": " + withoutMarks(message));
     } catch (RuntimeException | StackOverflowError fault) {
       return name + " (its message throws " + fault.getClass().getName() + ")";
     }
@@ -59,7 +60,7 @@ public final class ExceptionText {
   /** Adds the marks to a result of {@link #of}, if it has a message. */
   public static String quote(String exception) {
     return exception.matches("(?s)[^\\s:]+: .*")
-        ? "[[" + exception.replaceAll("\\](?=\\])", "] ") + "]]"
+        ? "[[\t" + exception.replaceAll("\\](?=\\])", "] ") + "]]"
         : exception;
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ExceptionTextTest {
   private static final List<String> PARTS =
-      List.of("secret", "]", "]]", "[[", "[[a.B: ", ": ", " ", "\n", "\u2028", "$1", "\\", "\"");
+      List.of("secret", "]", "]]", "[[", "[[\ta.B: ", ": ", " ", "\n", "\u2028", "$1", "\\", "\"");
 
   @Test
   void aQuotationIsShownWithItsMessageOrOnlyAsItsClass() {
@@ -20,6 +20,15 @@ final class ExceptionTextTest {
         "failed: java.lang.IllegalStateException: a[0], at 5", ExceptionText.withoutMarks(text));
     assertEquals(
         "failed: java.lang.IllegalStateException, at 5", ExceptionText.withoutMessages(text));
+  }
+
+  @Test
+  void aNameWithBracketsIsNoQuotation() {
+    String names = "[[Category: cats]] and [[a: ";
+    String text = names + ExceptionText.quote(new Error("secret"));
+
+    assertEquals(names + "java.lang.Error", ExceptionText.withoutMessages(text));
+    assertEquals(names + "java.lang.Error: secret", ExceptionText.withoutMarks(text));
   }
 
   @Test

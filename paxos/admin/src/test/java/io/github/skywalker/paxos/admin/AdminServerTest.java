@@ -128,6 +128,19 @@ final class AdminServerTest {
   }
 
   @Test
+  void aNameThatResemblesAQuotedExceptionStaysAsItIs() throws Exception {
+    close();
+    String name = "[[Category: cats]] [[\\u0009a.B: c]]";
+    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    node = NodeProcess.startHere(name, 1, List.of(self), directory.resolve("other"));
+    server = AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN));
+
+    assertEquals(name, awaitState().get("cluster").getAsString());
+    String withToken = request("GET /state?since=0", "Host: localhost", WITH_TOKEN);
+    assertEquals(name, json(withToken).get("cluster").getAsString());
+  }
+
+  @Test
   void aMemberOfAnOldVersionIsNotShownAsMissing() throws Exception {
     server.close();
     Throwable old = new NodeException(Status.INVALID_NODE, "node 9 runs version 0.1.0");
