@@ -205,6 +205,35 @@ final class DiskSpaceTest {
     assertEquals(Map.of(Status.OK, 16 * SEGMENT_BYTES / VALUE_BYTES), statuses);
   }
 
+  @Test
+  void theLargeCheckpointOfABackupIsDroppedAlthoughTheNewestOneIsSmall() throws Exception {
+    prepare(1);
+    HookedWorld world = cluster.world(1);
+    world.diskBytes = 8L * LARGE_STATE_BYTES;
+    Counter counter = new Counter();
+    counter.ballast = world.disk();
+    cluster.groupOptions =
+        group ->
+            group
+                .machine(counter)
+                .maxProposalBytes(64 << 10)
+                .maxValueBytes(64 << 10)
+                .keptCheckpoints(2);
+    cluster.startFounders();
+    load(cluster.master(), VALUE_BYTES, 1);
+    long large = cluster.node(1).control().local().checkpoint(0).get(60, TimeUnit.SECONDS);
+    cluster.node(1).control().readCheckpoint(0, large, 0, 0, 1).get(60, TimeUnit.SECONDS);
+    counter.ballast = null;
+    load(1, VALUE_BYTES, 1);
+    cluster.node(1).control().local().checkpoint(0).get(60, TimeUnit.SECONDS);
+    assertTrue(world.usedPages.bytes() > LARGE_STATE_BYTES);
+
+    world.diskBytes = world.usedPages.bytes() + RESERVE_BYTES + 3L * SEGMENT_BYTES;
+    load(1, SEGMENT_BYTES, FEW_IN_FLIGHT); // The log looks at the disk when it begins a segment.
+
+    Wait.seconds(60).until(() -> world.usedPages.bytes() < LARGE_STATE_BYTES);
+  }
+
   /** Rule C15, for a machine that copies its state. */
   @Test
   void aStateThatNoLongerFitsCanBeDeleted() throws Exception {

@@ -169,8 +169,11 @@ public final class CheckpointSpace {
   /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. */
   public long oldBytes() {
     return mayDelete()
-        ? kept.newestBytes()
-            * kept.instances().stream().skip(1).filter(each -> !inUse.mustKeep(each)).count()
+        ? kept.instances().stream()
+            .skip(1)
+            .filter(each -> !inUse.mustKeep(each))
+            .mapToLong(kept::estimatedBytes)
+            .sum()
         : 0;
   }
 

@@ -187,7 +187,7 @@ public final class VolumePlan {
 
   private void dropOld(List<GroupUsage> groups, List<Order> orders) {
     long bytes = sum(groups, each -> each.checkpoints().oldBytes());
-    // The estimate is far too low if a small checkpoint of another node has replaced a large one.
+    // The estimate for an old checkpoint from before the start can be far too low.
     if (bytes >= MIN_BYTES || isFull) {
       groups.stream()
           .filter(each -> each.checkpoints().oldBytes() > 0)

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -66,6 +67,9 @@ public final class GroupCheckpoints {
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
+
+  /** The size of each checkpoint that was the newest one in this process, by its instance. */
+  private final Map<Long, Long> sizes = new ConcurrentHashMap<>();
 
   /** The checkpoint that an unfinished replacement has renamed; 0 if there is none. */
   private volatile long displaced;
@@ -253,6 +257,11 @@ public final class GroupCheckpoints {
     return known == null ? 0 : known.copiedBytes();
   }
 
+  /** Returns the size of a checkpoint; that of the newest one if it was not read. */
+  public long estimatedBytes(long instance) {
+    return sizes.getOrDefault(instance, newestBytes());
+  }
+
   /** Returns the part of {@link #newestBytes} that consists of events. */
   public long eventBytes() {
     CheckpointSize known = measured;
@@ -346,6 +355,8 @@ public final class GroupCheckpoints {
     if (manifest.instance() != newest()) {
       return;
     }
+    sizes.keySet().retainAll(instances);
+    sizes.put(manifest.instance(), manifest.totalBytes());
     measured =
         new CheckpointSize(
             manifest.instance(),
