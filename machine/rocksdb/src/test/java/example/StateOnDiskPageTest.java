@@ -18,9 +18,13 @@ import io.github.skywalker.testkit.SimulationReport;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,29 @@ class StateOnDiskPageTest {
       assertTrue(page.contains("```java\n" + Files.readString(source, UTF_8) + "```"), name);
     }
     assertTrue(page.contains("<version>" + PaxosNode.version() + "</version>"));
+  }
+
+  @Test
+  void theTableOfTheEngineHasEachDefaultOfItsBuilder() throws Exception {
+    String page = Files.readString(MODULE.resolve("../../api/docs/state-on-disk.md"), UTF_8);
+    Map<String, String> stated = new TreeMap<>();
+    page.lines()
+        .dropWhile(line -> !line.startsWith("| `RocksEngine.Builder` |"))
+        .skip(2)
+        .takeWhile(line -> line.startsWith("|"))
+        .map(row -> row.replaceAll("[`,]", "").split(" *\\| *", -1))
+        .forEach(cells -> stated.put(cells[1], cells[2]));
+
+    Map<String, String> defaults = new TreeMap<>();
+    for (Field option : RocksEngine.Builder.class.getDeclaredFields()) {
+      option.setAccessible(true);
+      Object value = option.get(RocksEngine.builder());
+      if (value != null && !Modifier.isStatic(option.getModifiers())) {
+        defaults.put(
+            option.getName(), value instanceof Long bytes ? (bytes >> 20) + " MiB" : "" + value);
+      }
+    }
+    assertEquals(defaults, stated);
   }
 
   @Test
