@@ -429,8 +429,7 @@ public final class GroupReads {
   }
 
   private NodeException failure(Status status, String detail) {
-    return new NodeException(
-        status, "A read barrier in group " + context.options().id() + ": " + detail);
+    return new NodeException(status, "A read in group " + context.options().id() + ": " + detail);
   }
 
   /** Returns the number of reads that count towards the bound. */

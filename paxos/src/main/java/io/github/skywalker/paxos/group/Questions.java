@@ -77,10 +77,7 @@ record Questions(GroupContext context, Applier applier) {
   NodeException refusalOfWitness() {
     return new NodeException(
         Status.INVALID_NODE,
-        "A read barrier in group "
-            + context.options().id()
-            + ": "
-            + NoMachine.refusal(context.node()));
+        "A read in group " + context.options().id() + ": " + NoMachine.refusal(context.node()));
   }
 
   private NodeException noSuchMachine(OptionalInt machineId) {

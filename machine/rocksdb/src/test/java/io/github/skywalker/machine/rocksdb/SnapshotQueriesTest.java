@@ -83,7 +83,7 @@ final class SnapshotQueriesTest {
         hasBegun.countDown();
         assertTrue(mayRead.await(60, SECONDS));
       }
-      int limit = query.equals("invalid") ? -1 : 100;
+      int limit = query.equals("invalid") ? -1 : 1_000;
       return state.range(new byte[0], null, limit).size()
           + (state.get(bytes("b")) == null ? "" : "b");
     }
