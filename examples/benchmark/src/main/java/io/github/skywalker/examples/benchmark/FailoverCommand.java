@@ -1,12 +1,12 @@
 package io.github.skywalker.examples.benchmark;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.benchmark.failover.FailoverBenchmark;
 import io.github.skywalker.examples.benchmark.failover.WaitingClients;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
-import io.github.skywalker.examples.benchmark.system.LocalNode;
+import io.github.skywalker.examples.benchmark.system.LoadedEndpoint;
+import io.github.skywalker.examples.benchmark.system.SkywalkerSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +61,9 @@ final class FailoverCommand implements Callable<Integer> {
       description = "directory on the disk to measure; default ${DEFAULT-VALUE}")
   Path data = Path.of("benchmark-data");
 
+  @Option(names = "--managed", description = "the library uses the groups of a managed cluster")
+  boolean managed;
+
   @Option(
       names = "--peer",
       paramLabel = "SYSTEM",
@@ -85,7 +88,13 @@ final class FailoverCommand implements Callable<Integer> {
     List<Peer> others = peers.stream().map(Peer::of).toList();
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
-    measure("skywalker", ChildProcess.java(), Main.class.getName(), "failover", "node");
+    measure(
+        "skywalker",
+        ChildProcess.java(),
+        Main.class.getName(),
+        "failover",
+        "--managed=" + managed,
+        "node");
     for (Peer peer : others) {
       if (peer.isComplete()) {
         measure(
@@ -118,10 +127,10 @@ final class FailoverCommand implements Callable<Integer> {
       @Parameters(index = "2") int groupCount,
       @Parameters(index = "3..*") List<String> addresses)
       throws IOException {
-    List<Member> members = addresses.stream().map(Member::parse).toList();
     Workload work =
         Workload.ofProcesses(groupCount, Duration.ZERO, Duration.ofSeconds(1), directory);
-    try (LocalNode node = new LocalNode(members.get(id - 1), members, work, directory)) {
+    work.tuning().managed = managed;
+    try (LoadedEndpoint node = new SkywalkerSystem().startNode(id, addresses, work, directory)) {
       WaitingClients.serve(node, groupCount, System.in, System.out);
     }
     return CommandLine.ExitCode.OK;

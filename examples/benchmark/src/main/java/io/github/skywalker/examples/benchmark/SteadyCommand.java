@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark;
 
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
+import io.github.skywalker.examples.benchmark.meter.OutputFile;
 import io.github.skywalker.examples.benchmark.store.DataSet;
 import io.github.skywalker.examples.benchmark.store.RemoteStore;
 import io.github.skywalker.examples.benchmark.store.SteadyComparison;
@@ -86,6 +87,7 @@ final class SteadyCommand implements Callable<Integer> {
             out);
     Map<String, List<String>> programs = programs();
     LimitMeter.checkIsDisk(Files.createDirectories(stores.data));
+    OutputFile.check("--chart", chart);
     Map<String, List<Double>> courses = new LinkedHashMap<>();
     for (Map.Entry<String, List<String>> each : programs.entrySet()) {
       StoreCommand.measure(

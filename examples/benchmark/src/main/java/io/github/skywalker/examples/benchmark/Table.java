@@ -64,12 +64,23 @@ final class Table {
     Case(int groups, int valueBytes, int window) {
       this(groups, valueBytes, window, 0);
     }
+
+    String title() {
+      return String.format(
+          Locale.ROOT,
+          "%d %s, %d B, %d in flight%s",
+          groups,
+          groups == 1 ? "group" : "groups",
+          valueBytes,
+          window,
+          readPercent == 0 ? "" : ", " + readPercent + " % reads");
+    }
   }
 
   private static final Pattern CASE =
       Pattern.compile("(\\d{1,9})x(\\d{1,9})x(\\d{1,9})(?:r(\\d{1,3}))?");
 
-  /** The cases of the table in README.md. */
+  /** The default cases. */
   static final List<Case> CASES =
       List.of(
           new Case(1, 100, 1),
@@ -153,7 +164,8 @@ final class Table {
             entrant.options().stream().filter(word -> !word.equals(Worker.NO_LIMIT)).toList());
   }
 
-  void run(PrintStream out) throws IOException {
+  /** Measures and prints the table. Returns its rates for a {@link ThroughputChart}. */
+  Map<String, Map<String, Double>> run(PrintStream out) throws IOException {
     Map<Entrant, MeasuredSystem> running = new LinkedHashMap<>();
     try {
       for (Entrant each : entrants.values()) {
@@ -169,14 +181,27 @@ final class Table {
         }
       }
       out.printf(Locale.ROOT, "%nMedians of %d rounds, mode %s.%n", schedule.rounds(), mode);
+      Map<String, Map<String, Double>> rates = new LinkedHashMap<>();
       for (Case each : cases) {
         print(supporting(running, each), each, out);
+        rates.put(each.title(), rates(supporting(running, each), each));
       }
+      return rates;
     } finally {
       for (MeasuredSystem system : running.values()) {
         system.close();
       }
     }
+  }
+
+  private static Map<String, Double> rates(Map<Entrant, MeasuredSystem> systems, Case what) {
+    Map<String, Double> rates = new LinkedHashMap<>();
+    for (MeasuredSystem system : systems.values()) {
+      if (system.failure(what) == null) {
+        rates.put(system.name(), median(system.answers(what), "opsPerSec"));
+      }
+    }
+    return rates;
   }
 
   private static Map<Entrant, MeasuredSystem> supporting(
@@ -221,13 +246,7 @@ final class Table {
 
   /** Prints the main figures of a case with their ratios, and then all other figures. */
   private void print(Map<Entrant, MeasuredSystem> systems, Case each, PrintStream out) {
-    out.printf(
-        Locale.ROOT,
-        "%n%d groups, %d B, %d in flight%s%n",
-        each.groups(),
-        each.valueBytes(),
-        each.window(),
-        each.readPercent() == 0 ? "" : ", " + each.readPercent() + " % reads");
+    out.printf("%n%s%n", each.title());
     MeasuredSystem first = systems.values().iterator().next();
     out.printf(
         "%-16s%12s%7s%12s%7s%12s%7s  (ratio: %s / this system)%n",

@@ -2,13 +2,16 @@ package io.github.skywalker.examples.benchmark;
 
 import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.Workload;
+import io.github.skywalker.examples.benchmark.meter.OutputFile;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Deployment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -71,7 +74,7 @@ final class TableCommand implements Callable<Integer> {
       split = ",",
       description =
           "cases to measure, such as 1x100x64 for 1 group, 100 B and 64 in flight, or"
-              + " 1x100x64r90 with 90%% reads; default: those of README.md")
+              + " 1x100x64r90 with 90%% reads; default: eight cases with 1 to 64 groups")
   List<String> cases = new ArrayList<>();
 
   @Option(
@@ -148,9 +151,22 @@ final class TableCommand implements Callable<Integer> {
       description = "options for all JVMs that run nodes; default: a heap of fixed size")
   @Nullable List<String> javaOptions;
 
+  @Option(
+      names = "--chart",
+      paramLabel = "FILE",
+      description = "also draw the rates in this SVG file")
+  @Nullable Path chart;
+
   @Override
   public Integer call() throws IOException {
-    table().run(System.out);
+    if (chart != null) {
+      OutputFile.check("--chart", chart);
+    }
+    Map<String, Map<String, Double>> rates = table().run(System.out);
+    if (chart != null) {
+      Files.writeString(chart, ThroughputChart.of(rates));
+      System.out.println("The chart is in " + chart + ".");
+    }
     return CommandLine.ExitCode.OK;
   }
 

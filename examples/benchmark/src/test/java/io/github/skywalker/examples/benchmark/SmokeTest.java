@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.skywalker.examples.benchmark.failover.FailoverBenchmark;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
+import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Deployment;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
@@ -17,9 +19,11 @@ import io.github.skywalker.examples.benchmark.system.SkywalkerSystem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -98,6 +102,23 @@ class SmokeTest {
         work.reads(),
         work.consistency(),
         work.rate());
+  }
+
+  @Test
+  void aManagedClusterAnswersAfterAKillAndTakesItsNodeBack() throws IOException {
+    List<String> node = new ArrayList<>(ChildProcess.java());
+    node.addAll(List.of(Main.class.getName(), "failover", "--managed=true", "node"));
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    new FailoverBenchmark(node, 1, Duration.ZERO, data)
+        .run(
+            "managed",
+            List.of(FailoverBenchmark.Signal.SIGKILL),
+            2,
+            new PrintStream(printed, true, StandardCharsets.UTF_8));
+
+    assertTrue(printed.toString(StandardCharsets.UTF_8).matches("(?s).*SIGKILL: median [1-9].*"));
+    assertTrue(Files.exists(data.resolve("node-1/cluster")), "the nodes were not managed");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 @Tag("real-time")
 class TableTest {
+  /** The name, the length and the figure of a bar in the chart. */
+  private static final Pattern BAR =
+      Pattern.compile(">(\\w+)</text>\n<rect .*width=\"([\\d.]+)\".*\n.*>(\\d+)</text>");
 
   /** The throughput grows with each answer, and doubles with the option {@code --fast-failover}. */
   private static List<String> worker(String moreFigures) {
@@ -49,7 +53,15 @@ class TableTest {
     table.add(new Table.Entrant("old", worker(""), List.of(), Peer.of("aeron-parking")::supports));
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-    table.run(new PrintStream(printed, false, UTF_8));
+    String chart = ThroughputChart.of(table.run(new PrintStream(printed, false, UTF_8)));
+
+    assertEquals(
+        List.of(
+            "one 245.0 300", "fast 490.0 600", "old 163.3 200", "one 245.0 400", "fast 490.0 800"),
+        BAR.matcher(chart)
+            .results()
+            .map(bar -> bar.group(1) + " " + bar.group(2) + " " + bar.group(3))
+            .toList());
 
     List<String> lines =
         printed.toString(UTF_8).lines().filter(line -> line.matches("(one|fast|old) .*")).toList();

@@ -85,7 +85,8 @@ class SizeMeasurement {
               variables,
               classPath,
               Main.class,
-              "server --id 1 --groups 3 --data data --members 1=127.0.0.1:" + port);
+              "server --groups 3 --data data --address 127.0.0.1:%d --join 127.0.0.1:%<d"
+                  .formatted(port));
       run.awaitOutput("listens for clients");
       client =
           new RawClient(
@@ -135,7 +136,9 @@ class SizeMeasurement {
     System.out.println(
         "| version | keys | SET/s | GET/s | resident MiB | databases MiB | checkpoint s | restart s"
             + " |");
-    measureKeys("last release", Releases.jar(), RELEASED_KEYS);
+    if (RELEASED_KEYS > 0) {
+      measureKeys("last release", Releases.jar(), RELEASED_KEYS);
+    }
     measureKeys("this build", PRESENT, Integer.MAX_VALUE);
   }
 

@@ -95,6 +95,7 @@ public final class FailoverBenchmark {
 
   private Duration measure(Signal signal) throws IOException {
     startMissingNodes();
+    askAll("led"); // A managed node looks up the ids of its groups for this answer.
     awaitAnswers();
     Waiting.sleep(warmup);
     ChildProcess master = Objects.requireNonNull(nodes.remove(mostLeading()));

@@ -23,11 +23,7 @@ public final class FlameGraph implements AutoCloseable {
    * @throws IOException if the directory of the file is missing, or the system is not supported
    */
   public static void check(Path file) throws IOException {
-    Path directory = file.toAbsolutePath().getParent();
-    if (directory == null || !Files.isDirectory(directory) || Files.isDirectory(file)) {
-      throw new IOException(
-          "--flame-graph must name a file in a directory that exists; got " + file);
-    }
+    OutputFile.check("--flame-graph", file);
     var unused = load();
   }
 

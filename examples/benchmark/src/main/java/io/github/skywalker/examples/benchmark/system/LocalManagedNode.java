@@ -30,7 +30,7 @@ final class LocalManagedNode extends LoadedEndpoint {
   private final Map<Integer, CountingMachine> machines = new ConcurrentHashMap<>();
 
   /** The id of each group of the load; 0 until it is known. */
-  private final int[] ids;
+  private volatile int[] ids;
 
   /**
    * Starts a node. The last one also creates the groups.
@@ -96,7 +96,10 @@ final class LocalManagedNode extends LoadedEndpoint {
   private boolean findGroups() {
     Map<String, Integer> found = new HashMap<>();
     catalog().layout().groups().forEach(group -> found.put(group.name(), group.id()));
-    Arrays.setAll(ids, group -> found.getOrDefault(ManagedNodes.nameOf(group), 0));
+    ids =
+        IntStream.range(0, ids.length)
+            .map(group -> found.getOrDefault(ManagedNodes.nameOf(group), 0))
+            .toArray();
     return node.groups().containsAll(Arrays.stream(ids).boxed().toList());
   }
 

@@ -22,7 +22,7 @@ public final class SkywalkerSystem implements SystemUnderTest {
   }
 
   @Override
-  public Endpoint startNode(int id, List<String> addresses, Workload work, Path directory)
+  public LoadedEndpoint startNode(int id, List<String> addresses, Workload work, Path directory)
       throws IOException {
     List<Member> members = addresses.stream().map(Member::parse).toList();
     return work.isManaged()
