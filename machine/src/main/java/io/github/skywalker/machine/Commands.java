@@ -5,7 +5,6 @@ import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +28,21 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
     if (!hasSessions(chosen)) {
       return new Commands(chosen, judged, List.of());
     }
-    List<Entry> entries = new ArrayList<>();
-    List<Verdict> verdicts = new ArrayList<>();
-    List<Span> spans = new ArrayList<>();
+    int most = 0;
+    for (int i = 0; i < chosen.size(); i++) {
+      most += chosen.get(i).machine() == Entry.RUN ? RunEntry.count(chosen.get(i)) : 1;
+    }
+    List<Entry> entries = new ArrayList<>(most);
+    List<Verdict> verdicts = new ArrayList<>(most);
+    List<Span> spans = new ArrayList<>(chosen.size());
     for (int i = 0; i < chosen.size(); i++) {
       Entry entry = chosen.get(i);
       if (entry.isOfSession() && judged.get(i) == Verdict.EXECUTE) {
-        Span span = unwrap(entry, entries);
-        spans.add(span);
-        verdicts.addAll(Collections.nCopies(span.end - span.first, Verdict.EXECUTE));
+        spans.add(unwrap(entry, entries));
       } else {
         entries.add(entry);
+      }
+      while (verdicts.size() < entries.size()) {
         verdicts.add(judged.get(i));
       }
     }

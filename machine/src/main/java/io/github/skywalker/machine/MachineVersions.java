@@ -44,6 +44,9 @@ public record MachineVersions(SortedMap<Integer, Integer> byMachine) {
 
   /** Returns whether no machine has a higher version in {@code other}. */
   public boolean covers(MachineVersions other) {
+    if (other.byMachine.isEmpty()) {
+      return true; // Saves two iterators for each value.
+    }
     for (Map.Entry<Integer, Integer> each : other.byMachine.entrySet()) {
       if (get(each.getKey()) < each.getValue()) {
         return false;

@@ -33,19 +33,32 @@ public final class RunEntry {
     return payload;
   }
 
-  /** Adds the entries that the machine executes to a list. An incomplete value ends the run. */
+  /** Returns the number of values in a run. */
+  static int count(Entry run) {
+    int count = 0;
+    for (int at = endOf(run, run.offset() + SessionStep.BYTES); at >= 0; at = endOf(run, at)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Adds the entries that the machine executes to a list. */
   @NotInlined
   static void unwrap(Entry run, SessionStep first, List<Entry> commands) {
-    int end = run.offset() + run.length();
     int at = run.offset() + SessionStep.BYTES;
-    while (end - at >= Integer.BYTES) {
-      int length = new ByteReader(run.bytes(), at).getInt();
-      at += Integer.BYTES;
-      if (length < 0 || length > end - at) {
-        return;
-      }
-      commands.add(first.unwrap(run, at, length));
-      at += length;
+    for (int end = endOf(run, at); end >= 0; end = endOf(run, at)) {
+      commands.add(first.unwrap(run, at + Integer.BYTES, end - at - Integer.BYTES));
+      at = end;
     }
+  }
+
+  /**
+   * Returns the index after the value whose length is at an index. Returns -1 if that value is
+   * missing or incomplete, which ends the run.
+   */
+  private static int endOf(Entry run, int at) {
+    int room = run.offset() + run.length() - at - Integer.BYTES;
+    int length = room < 0 ? -1 : new ByteReader(run.bytes(), at).getInt();
+    return length < 0 || length > room ? -1 : at + Integer.BYTES + length;
   }
 }

@@ -366,7 +366,6 @@ final class StateMachines {
         machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
   }
 
-  @NotInlined
   private @Nullable Object[] executeByMachine(
       long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
       throws ExecutionFailedException {

@@ -7,7 +7,6 @@ import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.util.ByteReader;
 import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.NotInlined;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,7 +93,6 @@ final class ValueCodec {
     return 1 + size(targets) + targets * Integer.BYTES;
   }
 
-  @NotInlined
   static Value batch(List<Entry> entries, long time, Marks marks) {
     if (entries.isEmpty() && time == 0) {
       throw new IllegalArgumentException("A batch without a time needs at least one entry");
@@ -307,7 +305,6 @@ final class ValueCodec {
         node, leaseNanos, new Ballot(get(in), get(in), getInt(in), getInt(in)));
   }
 
-  @NotInlined
   private static List<Entry> entries(byte[] bytes, int knownFlags, ByteReader in)
       throws MalformedValueException {
     ArrayList<Entry> entries = new ArrayList<>(0);

@@ -282,7 +282,6 @@ public final class Journal implements LogStore {
     }
   }
 
-  @NotInlined
   private void write(List<LogRecord> records) throws IOException {
     int[] groups = batch.groupSet();
     List<RecentGroups.Range> earlierGroups =

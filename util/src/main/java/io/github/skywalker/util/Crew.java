@@ -3,7 +3,6 @@ package io.github.skywalker.util;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,10 +35,12 @@ public final class Crew {
   /** The {@link BusyTime} up to which a loop offers itself to an {@link InlineRunner}. */
   private static final Duration INLINE_LIMIT = Duration.ofNanos(100_000);
 
-  private final List<SharedLoop> loops = new ArrayList<>();
+  private final SharedLoop[] loops;
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
-  private Crew() {}
+  private Crew(int count) {
+    this.loops = new SharedLoop[count];
+  }
 
   /**
    * Starts the loops. Their threads are daemons, and end when all the loops are closed.
@@ -49,13 +50,13 @@ public final class Crew {
    * @return the loops, which the caller must close
    */
   public static List<TaskLoop> start(String name, int count) {
-    Crew crew = new Crew();
+    Crew crew = new Crew(count);
     for (int i = 0; i < count; i++) {
-      crew.loops.add(crew.new SharedLoop(i));
+      crew.loops[i] = crew.new SharedLoop(i);
       crew.workers.add(crew.new Worker(name + "-" + i));
     }
     crew.workers.forEach(Thread::start);
-    return List.copyOf(crew.loops);
+    return List.<TaskLoop>of(crew.loops);
   }
 
   /**
@@ -335,8 +336,8 @@ public final class Crew {
      */
     private @Nullable SharedLoop take(int from) {
       SharedLoop taken = null;
-      for (int i = 0; i < loops.size(); i++) {
-        SharedLoop loop = loops.get((from + i) % loops.size());
+      for (int i = 0; i < loops.length; i++) {
+        SharedLoop loop = loops[(from + i) % loops.length];
         if (loop.isWaiting()) {
           if (taken != null) {
             wakeOne();

@@ -45,7 +45,6 @@ public final class ShardedLimit {
     return takeFromAll(amount);
   }
 
-  @NotInlined
   private synchronized boolean takeFromAll(long amount) {
     if (limit - taken() < amount) {
       return false; // Leaves the counters alone, since refusals are frequent under overload.

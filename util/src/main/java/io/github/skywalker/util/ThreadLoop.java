@@ -231,7 +231,6 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
     }
   }
 
-  @NotInlined
   private void park() {
     parked.set(true);
     if (!hasTasks() && !closing) {

@@ -330,6 +330,7 @@ final class Session<T> {
       }
       return;
     }
+    ProposeResult result = null;
     while (oldest != null && oldest.sequence < reply.getSequence() + count) {
       if (sent.poll() != null) {
         sentBytes -= oldest.bytes;
@@ -338,7 +339,11 @@ final class Session<T> {
       }
       int index = (int) (oldest.sequence - reply.getSequence());
       outputs.answered(whole.outputBytes(index));
-      oldest.end(oldest.resultOf(reply, whole.output(index)));
+      Object output = whole.output(index);
+      if (result == null || reply.getKind() != GroupReply.Kind.DONE || result.output() != output) {
+        result = oldest.resultOf(reply, output); // Executions without outputs share one result.
+      }
+      oldest.end(result);
       answeredUpTo = oldest.sequence;
       oldest = oldest();
     }

@@ -310,6 +310,9 @@ final class PendingChanges {
 
   long deadline() {
     long next = retry.at();
+    if (own.isEmpty()) {
+      return next; // Saves an iterator in each step.
+    }
     for (Own each : own.values()) {
       next = next == Grants.NEVER || each.deadline - next < 0 ? each.deadline : next;
     }

@@ -152,7 +152,6 @@ final class Phase2 {
     return sentChange;
   }
 
-  @NotInlined
   private @Nullable Value nextValue(boolean mayTakeNew, long now) {
     if (window.next() < ownFirst) {
       boolean isChange = reported.pick(window.next()).kind() == Value.Kind.CHANGE;

@@ -339,7 +339,6 @@ public final class GroupLoop {
   }
 
   /** Carries out the result of a step, in the order that {@link Ready} requires. */
-  @NotInlined
   private void carryOut(Event event, Ready ready, @Nullable Runnable whenSynced) {
     services.probe().stepped(options.id(), replica, event, ready);
     if (trace != null) {
