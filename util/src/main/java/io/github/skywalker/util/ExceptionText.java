@@ -25,7 +25,9 @@ public final class ExceptionText {
     String name = thrown.getClass().getName();
     try { // The message is user code too, and may fail.
       String message = thrown.getLocalizedMessage();
-      return line(message == null ? name : name + ": " + withoutMarks(message));
+      String whole = message == null ? name : name + ": " + message;
+      // The search for marks can take quadratic time, so it gets a bounded text.
+      return line(withoutMarks(truncate(whole, MAX_CHARACTERS, "...")));
     } catch (RuntimeException | StackOverflowError fault) {
       return name + " (its message throws " + fault.getClass().getName() + ")";
     }

@@ -2,8 +2,10 @@ package io.github.skywalker.util;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,15 @@ final class ExceptionTextTest {
         "failed: java.lang.IllegalStateException: a[0], at 5", ExceptionText.withoutMarks(text));
     assertEquals(
         "failed: java.lang.IllegalStateException, at 5", ExceptionText.withoutMessages(text));
+  }
+
+  @Test
+  void aHugeMessageWithUnclosedMarksIsQuotedInBoundedTime() {
+    Error huge = new Error("[[\ta: ".repeat(200_000));
+
+    String text = assertTimeoutPreemptively(Duration.ofSeconds(10), () -> ExceptionText.of(huge));
+
+    assertEquals(1_000, text.length());
   }
 
   @Test
