@@ -185,6 +185,9 @@ public final class FailedCommands {
         end(
             Status.UNAVAILABLE,
             "no majority of the members has failed at the command. Start more of them");
+      } else if (view.chosenUpTo() >= next) {
+        // The entry could no longer count, and would take the instance that another call needs.
+        repeat("other values are chosen in the group");
       } else {
         group
             .proposals()
@@ -239,15 +242,25 @@ public final class FailedCommands {
       if (endIfSkipped()) {
         return;
       }
-      if (answer.status() == Status.HALTED && ++attempts < ATTEMPTS) {
+      if (answer.status() == Status.HALTED) {
+        repeat(answer.detail());
+      } else {
+        endUndecided(answer.status(), answer.detail());
+      }
+    }
+
+    private void repeat(String reason) {
+      if (++attempts < ATTEMPTS) {
         attempt();
       } else {
-        end(
-            answer.status() == Status.HALTED ? Status.TIMEOUT : answer.status(),
-            "the decision is not in the log yet: "
-                + answer.detail()
-                + ". It is safe to repeat the call");
+        endUndecided(Status.TIMEOUT, reason);
       }
+    }
+
+    private void endUndecided(Status status, String reason) {
+      end(
+          status,
+          "the decision is not in the log yet: " + reason + ". It is safe to repeat the call");
     }
 
     private boolean endIfSkipped() {

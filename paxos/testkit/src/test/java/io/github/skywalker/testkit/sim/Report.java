@@ -23,6 +23,7 @@ final class Report {
     if (result.failure() == null) {
       return "\nseed " + seed + " failed, and does not when it is played again\n";
     }
+    System.out.println("  shrinking the failed seed " + seed + "; this can take many minutes");
     Shrinker.Shrunk shrunk = new Shrinker(seed).shrink();
     StringBuilder remaining = new StringBuilder("  what is left of it when it is shrunk:\n");
     shrunk.lines().forEach(line -> remaining.append("    ").append(line).append('\n'));
