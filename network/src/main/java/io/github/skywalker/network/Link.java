@@ -319,6 +319,9 @@ final class Link {
   /** Closes the connection, cancels the next attempt, and drops the waiting messages. */
   private void drop(String reason) {
     boolean wasOpen = state == State.OPEN;
+    if (wasOpen && second != null) {
+      addresses.testInterrupted(second.address());
+    }
     OutgoingConnection was = connection;
     state = State.WAITING;
     sending = null;

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerAddresses {
 
+  /** A test can itself end the open connection, so its repetitions need a limit. */
+  private static final int MAX_REPEATED_TESTS = 3;
+
   private final Map<AddressSource, List<Member>> bySource = new EnumMap<>(AddressSource.class);
 
   /** The number of the last attempt at each address. */
@@ -33,6 +36,9 @@ final class PeerAddresses {
 
   /** The addresses that were tested, or are being tested, by {@link #untested}. */
   private final Set<Member> tested = new HashSet<>();
+
+  /** The number of interrupted tests of each address. */
+  private final Map<Member, Integer> interruptions = new HashMap<>();
 
   private @Nullable Member lastWorking;
   private long lastAttempt;
@@ -84,6 +90,7 @@ final class PeerAddresses {
     failures.keySet().retainAll(all);
     working.retainAll(all);
     tested.retainAll(all);
+    interruptions.keySet().retainAll(all);
     return isNew;
   }
 
@@ -135,8 +142,8 @@ final class PeerAddresses {
 
   /**
    * Returns an address that should work but was not tested yet, while the peer is connected at
-   * another one: an address in the log, or the one that the peer states. Returns each address once;
-   * null if there is none.
+   * another one: an address in the log, or the one that the peer states. Returns each address once,
+   * unless its test is interrupted; null if there is none.
    */
   @Nullable Member untested() {
     Set<Member> expected = new LinkedHashSet<>(of(AddressSource.LOG));
@@ -147,6 +154,16 @@ final class PeerAddresses {
       }
     }
     return null;
+  }
+
+  /**
+   * Called when the open connection ends during the test of an address. The next connection can
+   * displace the test at both ends, so the address stays untested unless the test succeeds.
+   */
+  void testInterrupted(Member address) {
+    if (interruptions.merge(address, 1, Integer::sum) <= MAX_REPEATED_TESTS) {
+      tested.remove(address);
+    }
   }
 
   /** Called when an attempt begins. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +134,30 @@ final class AddressesTest {
       Await.until(
           "the stated address was tested",
           () -> a.network.presentAddress(2).equals(Optional.of(b.self)));
+    }
+  }
+
+  /** The address in the log never answers, and the other connection is renewed during its test. */
+  @Test
+  void anInterruptedTestOfAnAddressIsRepeated() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        TestNode a =
+            new TestNode.Setup(1).timeouts(new Timeouts(60_000, 60_000, 60_000, 60_000)).start()) {
+      silent.setSoTimeout(10_000);
+      Member seed;
+      Socket first;
+      try (TestNode b = TestNode.start(2)) {
+        seed = b.self;
+        a.network.know(seed, AddressSource.SEEDS);
+        a.awaitConnected(2);
+        a.network.setMembers(List.of(new Member(2, "127.0.0.1", silent.getLocalPort())));
+        first = silent.accept();
+      }
+      try (first;
+          TestNode again = new TestNode.Setup(seed).boot(2).start()) {
+        again.awaitConnected(1);
+        assertDoesNotThrow(() -> silent.accept().close(), "the address is tested again");
+      }
     }
   }
 
