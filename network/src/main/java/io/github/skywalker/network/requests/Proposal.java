@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import java.util.List;
 import java.util.Objects;
@@ -72,11 +73,21 @@ final class Proposal implements Runnable {
   /** Sets the result, unless the proposal has one. */
   void end(ProposeResult outcome) {
     if (result == null) {
-      result = outcome;
+      result = outcome.status() == Status.OK ? outcome : withoutMarks(outcome);
       if (outcome.output() instanceof HeldBytes held) {
         held.retain(); // Until the callback.
       }
     }
+  }
+
+  /** Applications show the detail to their users. Only the admin port needs the marks. */
+  private static ProposeResult withoutMarks(ProposeResult failed) {
+    return new ProposeResult(
+        failed.status(),
+        failed.instance(),
+        failed.output(),
+        failed.master(),
+        ExceptionText.withoutMarks(failed.detail()));
   }
 
   /** Whether the result leaves it open that a request on its way executes the proposal. */

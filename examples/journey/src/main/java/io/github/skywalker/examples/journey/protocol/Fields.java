@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.protocol;
 
 import io.github.skywalker.examples.service.shell.Words;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Row;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,9 @@ public final class Fields {
   /** Returns the fields of a row. A list becomes a field for each element. */
   public static Fields of(Row row) {
     Fields line = new Fields();
-    row.fields().keySet().forEach(name -> row.all(name).forEach(value -> line.with(name, value)));
+    for (String name : row.fields().keySet()) {
+      row.all(name).forEach(value -> line.with(name, MachineExceptions.show(value)));
+    }
     return line;
   }
 

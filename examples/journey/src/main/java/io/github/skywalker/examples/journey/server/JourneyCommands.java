@@ -10,6 +10,7 @@ import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
@@ -135,7 +136,7 @@ final class JourneyCommands {
             (report, failure) ->
                 failure == null
                     ? Reply.lines(report.rows().stream().map(row -> line(operation, row)).toList())
-                    : Reply.error("ERR " + Request.reason(failure)));
+                    : Reply.error("ERR " + MachineExceptions.show(Request.reason(failure))));
   }
 
   private String line(Operation operation, Row row) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,6 +52,6 @@ record RecoveryCommands(Node node) {
   }
 
   private static Reply error(Throwable failure) {
-    return Reply.error("ERR " + Request.reason(failure));
+    return Reply.error("ERR " + MachineExceptions.show(Request.reason(failure)));
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server.groups;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -55,6 +56,10 @@ public final class GroupErrors {
           case TOO_LARGE -> "does not accept a command of this size";
           case OK -> "has executed the command";
         };
-    return "group " + group + " " + sentence + (detail.isEmpty() ? "" : " (" + detail + ")");
+    return "group "
+        + group
+        + " "
+        + sentence
+        + (detail.isEmpty() ? "" : " (" + MachineExceptions.show(detail) + ")");
   }
 }
