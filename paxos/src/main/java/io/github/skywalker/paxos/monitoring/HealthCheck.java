@@ -383,6 +383,11 @@ public final class HealthCheck {
     if (!isServed(group, view, now)) {
       return new Finding(Kind.NO_MASTER, reason(group, view, now));
     }
+    String cut =
+        group.hasElection() || reachesProposer(view, now) ? null : replicas.cutToMember(group, now);
+    if (cut != null) { // The members that hear the proposer refuse another one: Rule L13.
+      return new Finding(Kind.NO_MASTER, "this node reaches no proposer of the group, and " + cut);
+    }
     if (view.haltReason() != null) {
       return new Finding(Kind.REFUSES, "this node refuses proposals: " + view.haltReason());
     }
@@ -397,6 +402,14 @@ public final class HealthCheck {
           Kind.LAGS, "the new group is about to rise to the versions of its machines");
     }
     return lags(group, view, now) ? new Finding(Kind.LAGS, NOT_CAUGHT_UP) : null;
+  }
+
+  /** Whether this node is the proposer of a group without election, or hears the last one. */
+  private boolean reachesProposer(GroupView view, long now) {
+    Ballot last = view.promised();
+    return last.node() == self
+        ? !view.prepared().isZero()
+        : !view.released() && grants.hears(last.node(), last.boot(), now);
   }
 
   /** A witness needs no master, because it cannot know whether the group elects one. */

@@ -152,6 +152,19 @@ public final class ReplicaCheck {
             || group.view().peers().containsKey(other));
   }
 
+  /** Describes a link of this node to a member that is still cut; null if there is none. */
+  @Nullable String cutToMember(ReadOnlyGroup group, long now) {
+    for (Links.Link link : links.get().cut()) {
+      int other = link.low() == self ? link.high() : link.low();
+      if ((link.low() == self || link.high() == self)
+          && group.roles().isFull(other)
+          && !grants.hears(other, now)) {
+        return describe(link);
+      }
+    }
+    return null;
+  }
+
   private static String describe(Links.Link link) {
     return "the link between node " + link.low() + " and node " + link.high() + " is cut";
   }
