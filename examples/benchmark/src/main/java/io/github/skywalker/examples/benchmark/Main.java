@@ -170,6 +170,8 @@ public final class Main {
           "Measures three processes with many idle groups: their processor time, the time to"
               + " restart a node, and the time until the groups of a killed node have new masters.")
   int idle(
+      @Option(names = "--managed", description = "use the groups of a managed cluster")
+          boolean managed,
       @Option(
               names = "--groups",
               paramLabel = "N",
@@ -196,6 +198,7 @@ public final class Main {
           Path data)
       throws IOException {
     Workload work = Workload.ofProcesses(groups, warmup, duration, data);
+    work.tuning().managed = managed;
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
     Path directory = Files.createTempDirectory(data, "idle-");
@@ -213,6 +216,8 @@ public final class Main {
           "Offers three nodes in this JVM more proposals than they can carry. Draws the answered"
               + " rate against the offered rate.")
   int overload(
+      @Option(names = "--managed", description = "use the groups of a managed cluster")
+          boolean managed,
       @Option(
               names = "--groups",
               paramLabel = "N",
@@ -287,6 +292,7 @@ public final class Main {
             0,
             Workload.Consistency.LINEARIZABLE,
             0);
+    work.tuning().managed = managed;
     new OverloadBenchmark(work, levels, share, rounds, System.out).run(out);
     return CommandLine.ExitCode.OK;
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark;
 
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
+import io.github.skywalker.examples.benchmark.load.Tuning;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.sites.Layout;
 import io.github.skywalker.examples.benchmark.sites.SitesReport;
@@ -45,6 +46,9 @@ final class SitesCommand implements Callable<Integer> {
 
   @Option(names = "--peers-only", description = "measure only the systems of --peer")
   boolean peersOnly;
+
+  @Option(names = "--managed", description = "the library uses the groups of a managed cluster")
+  boolean managed;
 
   @Option(
       names = "--round-trips",
@@ -171,6 +175,8 @@ final class SitesCommand implements Callable<Integer> {
   }
 
   private Workload workload(Duration before, Duration measured) {
+    Tuning tuning = new Tuning();
+    tuning.managed = managed;
     return new Workload(
         1,
         valueBytes,
@@ -183,6 +189,7 @@ final class SitesCommand implements Callable<Integer> {
         programs.data.toAbsolutePath().normalize(),
         0,
         Workload.Consistency.LINEARIZABLE,
-        0);
+        0,
+        tuning);
   }
 }

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Performs a short run, which fails if replicas differ, or lack a proposal. */
 @Tag("real-time")
@@ -33,12 +33,14 @@ final class SitesCommandTest {
                 .toArray(String[]::new));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("extended")
-  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted() throws IOException {
+  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged) throws IOException {
     assertEquals(
         0,
         execute(
+            "--managed=" + isManaged,
             "--members=3",
             "--round-trips=20ms",
             "--rates=100",

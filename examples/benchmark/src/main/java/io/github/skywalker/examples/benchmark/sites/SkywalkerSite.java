@@ -28,7 +28,8 @@ public final class SkywalkerSite {
       members.add(new Member(members.size() + 1, Site.HOST, site.relayPort()));
     }
     return new LocalNode(
-        NodeOptions.builder().self(members.get(id - 1)).listen(sites.get(id - 1).nodeAddress()),
+        NodeOptions.builder().listen(sites.get(id - 1).nodeAddress()),
+        members.get(id - 1),
         members,
         work,
         directory,

@@ -14,17 +14,32 @@ import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** A node of the library in this process, with its state machines. */
+/** A static or managed node of the library in this process, with its state machines. */
 public final class LocalNode extends LoadedEndpoint {
 
   private final Node node;
-  private final List<CountingMachine> machines;
+  private final boolean isManaged;
+  private final int groups;
+
+  /** The machines, by the ids of their groups. */
+  private final Map<Integer, CountingMachine> machines = new ConcurrentHashMap<>();
+
+  /** The ids of managed nodes, by their numbers among the members. */
+  private final Map<Integer, Integer> nodeIds = new ConcurrentHashMap<>();
+
+  /** The id of each group of the load; empty until {@link #findGroups} has run. */
+  private volatile int[] ids = {};
+
   private volatile ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
 
   /**
@@ -40,9 +55,8 @@ public final class LocalNode extends LoadedEndpoint {
         work,
         directory,
         options ->
-            options
-                .balanceMaster(work.proposeAt() == Workload.ProposeAt.ANY)
-                .fastFailover(work.tuning().fastFailover));
+            (work.tuning().fastFailover ? options.fastFailover(true) : options)
+                .balanceMaster(work.proposeAt() == Workload.ProposeAt.ANY));
   }
 
   /**
@@ -57,41 +71,79 @@ public final class LocalNode extends LoadedEndpoint {
       Path directory,
       UnaryOperator<GroupOptions.Builder> groupOptions)
       throws IOException {
-    this(NodeOptions.builder().self(self), members, work, directory, groupOptions);
+    this(NodeOptions.builder(), self, members, work, directory, groupOptions);
   }
 
   /**
-   * Starts the node with other options for itself and its groups.
-   *
-   * @param options has at least the node's own member
+   * Starts the node with other options for itself and its groups. The last node of a managed
+   * cluster also creates the groups.
    */
   public LocalNode(
       NodeOptions.Builder options,
+      Member self,
       List<Member> members,
       Workload work,
       Path directory,
       UnaryOperator<GroupOptions.Builder> groupOptions)
       throws IOException {
     super(work.groups());
-    this.machines = new ArrayList<>();
-    options
-        .dataDirectory(directory)
-        .clusterName("benchmark")
-        .storage(NodeOptions.Storage.valueOf(work.storage().name()));
-    Membership membership = Membership.founding(members);
-    for (int group = 0; group < work.groups(); group++) {
-      CountingMachine machine = new CountingMachine();
-      machines.add(machine);
-      options.group(
-          groupOptions
-              .apply(GroupOptions.builder(group).membership(membership).machine(machine))
-              .build());
+    this.isManaged = work.isManaged();
+    this.groups = work.groups();
+    if (!isManaged) {
+      options
+          .self(self)
+          .clusterName("benchmark")
+          .storage(NodeOptions.Storage.valueOf(work.storage().name()));
+      Membership membership = Membership.founding(members);
+      this.ids = IntStream.range(0, groups).toArray();
+      for (int id : ids) {
+        options.group(
+            addMachine(groupOptions.apply(GroupOptions.builder(id).membership(membership)))
+                .build());
+      }
+    } else if (!work.sync()) {
+      throw new IOException("A managed cluster is measured only on disk");
+    } else if (work.reads() > 0 && work.proposeAt() == Workload.ProposeAt.CLIENT) {
+      throw new IOException("A client is measured without --reads");
+    } else {
+      options.managed(
+          ManagedGroups.options(self, members, group -> addMachine(groupOptions.apply(group))));
     }
-    tune(options, work.tuning());
+    tune(options.dataDirectory(directory), work.tuning());
     this.node = PaxosNode.start(options.build());
+    if (isManaged && self.nodeId() == members.size()) {
+      try {
+        ManagedGroups.create(node, members.size(), groups);
+      } catch (IOException | CompletionException failed) {
+        node.close();
+        throw new IOException("The groups were not created: " + failed.getMessage(), failed);
+      }
+    }
   }
 
-  static void tune(NodeOptions.Builder options, Tuning tuning) {
+  private GroupOptions.Builder addMachine(GroupOptions.Builder group) {
+    CountingMachine machine = new CountingMachine();
+    machines.put(group.id(), machine);
+    return group.machine(machine);
+  }
+
+  private void findGroups() throws IOException {
+    if (ids.length == 0) {
+      ids = ManagedGroups.awaitIds(node, groups);
+    }
+  }
+
+  private int nodeId(int number) {
+    return isManaged
+        ? nodeIds.computeIfAbsent(number, each -> ManagedGroups.nodeId(node, each))
+        : number;
+  }
+
+  private Digest digest(int id) {
+    return Objects.requireNonNull(machines.get(id)).digest();
+  }
+
+  private static void tune(NodeOptions.Builder options, Tuning tuning) {
     if (tuning.polling != null) {
       options.polling(tuning.polling);
     }
@@ -106,7 +158,7 @@ public final class LocalNode extends LoadedEndpoint {
 
   @Override
   public void propose(int group, byte[] value, Done done) {
-    node.propose(group, value, result -> done.done(fateOf(result)));
+    node.propose(ids[group], value, result -> done.done(fateOf(result)));
   }
 
   /** Returns the fate of a proposal, in the terms of the load. */
@@ -121,31 +173,34 @@ public final class LocalNode extends LoadedEndpoint {
   @Override
   public void read(int group, Done done) {
     var unused =
-        node.readBarrier(group, consistency)
+        node.readBarrier(ids[group], consistency)
             .whenComplete(
                 (instance, failed) -> {
-                  machines.get(group).digest(); // Reads the state, as an application would.
+                  digest(ids[group]); // Reads the state, as an application would.
                   done.done(failed == null ? Fate.DONE : Fate.NEVER);
                 });
   }
 
   @Override
-  public List<Integer> ledGroups() {
-    return IntStream.range(0, machines.size()).filter(node::isMaster).boxed().toList();
+  public List<Integer> ledGroups() throws IOException {
+    findGroups();
+    return IntStream.range(0, groups).filter(group -> node.isMaster(ids[group])).boxed().toList();
   }
 
   @Override
   public void handOverToFirst() {
     // The caller checks the effect.
-    var unused = node.control().local().moveMaster(0, 1).join();
+    var unused = node.control().local().moveMaster(ids[0], nodeId(1)).join();
   }
 
   /** See {@link RemoteNode#groupsWithoutSuccessor}. */
-  int groupsWithoutSuccessor(int former) {
+  int groupsWithoutSuccessor(int former) throws IOException {
+    findGroups();
+    int formerId = nodeId(former);
     int count = 0;
-    for (int group = 0; group < machines.size(); group++) {
+    for (int group : ids) {
       Optional<Master> master = node.master(group);
-      count += master.isEmpty() || master.get().member().nodeId() == former ? 1 : 0;
+      count += master.isEmpty() || master.get().member().nodeId() == formerId ? 1 : 0;
     }
     return count;
   }
@@ -168,7 +223,7 @@ public final class LocalNode extends LoadedEndpoint {
 
   @Override
   public List<List<Digest>> digests() {
-    return List.of(machines.stream().map(CountingMachine::digest).toList());
+    return List.of(Arrays.stream(ids).mapToObj(this::digest).toList());
   }
 
   @Override

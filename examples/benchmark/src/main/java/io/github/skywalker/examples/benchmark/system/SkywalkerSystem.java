@@ -25,19 +25,14 @@ public final class SkywalkerSystem implements SystemUnderTest {
   public LoadedEndpoint startNode(int id, List<String> addresses, Workload work, Path directory)
       throws IOException {
     List<Member> members = addresses.stream().map(Member::parse).toList();
-    return work.isManaged()
-        ? new LocalManagedNode(id - 1, hostsAndPorts(members), work, directory)
-        : new LocalNode(members.get(id - 1), members, work, directory);
+    return new LocalNode(members.get(id - 1), members, work, directory);
   }
 
   @Override
   public Endpoint startClient(List<String> addresses, Workload work, Path directory)
       throws IOException {
-    return new LocalClient(hostsAndPorts(addresses.stream().map(Member::parse).toList()), work);
-  }
-
-  private static List<String> hostsAndPorts(List<Member> members) {
-    return members.stream().map(member -> member.host() + ":" + member.port()).toList();
+    return new LocalClient(
+        addresses.stream().map(Member::parse).map(ManagedGroups::addressOf).toList(), work);
   }
 
   /** Finds three free addresses. */
