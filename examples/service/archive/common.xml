@@ -53,6 +53,9 @@
         <include>paxos/src/test/resources/transcripts/*</include>
         <include>paxos/testkit/src/test/resources/mutants/*</include>
         <include>paxos/testkit/src/test/resources/seeds.txt</include>
+        <include>paxos/testkit/src/main/**/Scenario.java</include>
+        <include>paxos/testkit/src/main/**/scenarios/*.java</include>
+        <include>examples/benchmark/src/**/Limit.java</include>
         <include>examples/journey/src/**/ReplicaReads.java</include>
         <include>examples/journey/src/**/RoutedBatcher.java</include>
         <include>examples/journey/src/**/Database.java</include>
