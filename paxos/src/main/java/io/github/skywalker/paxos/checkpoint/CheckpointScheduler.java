@@ -88,6 +88,9 @@ public final class CheckpointScheduler {
   /** The state of a witness's next checkpoint, while it waits for the log. */
   private volatile @Nullable Point awaitsHint;
 
+  /** Whether a checkpoint for space was wanted, and {@link #needsDecisions} still holds. */
+  private volatile boolean awaitsDecisions;
+
   /** Whether the log must free space, so that the next checkpoint is due at once. */
   private volatile boolean spaceNeeded;
 
@@ -169,6 +172,9 @@ public final class CheckpointScheduler {
    * group has learned these.
    */
   public void consider() {
+    if (awaitsDecisions && !needsDecisions()) {
+      awaitsDecisions = false;
+    }
     if (running && !closed) {
       return;
     }
@@ -266,6 +272,7 @@ public final class CheckpointScheduler {
    * same instance, which frees the files that the machines have deleted. Rule C14.
    */
   public void takeForSpace() {
+    awaitsDecisions = needsDecisions();
     // A fast load may have used the margin of the room, and only a checkpoint frees space.
     long copied = hasTried ? kept.copiedBytes() : 0;
     if (!running
@@ -274,6 +281,15 @@ public final class CheckpointScheduler {
       spaceNeeded = true;
       consider();
     }
+  }
+
+  /**
+   * Whether no newer checkpoint is possible until values from before the start are decided again.
+   * The group needs writes of the log for that. Rules C13, D6.
+   */
+  private boolean needsDecisions() {
+    long at = replica.chosenUpTo();
+    return at < applier.heldUpTo() || (at <= kept.newest() && at < cleaner.lastAtStart());
   }
 
   /** Takes a checkpoint now and then, because only that shows whether the state has shrunk. */
@@ -295,9 +311,9 @@ public final class CheckpointScheduler {
     return running || awaitsHint != null;
   }
 
-  /** Returns whether the capture waits until the log has written its values. Thread: any. */
+  /** Returns whether the running or the next checkpoint needs writes of the log. Thread: any. */
   public boolean waitsForLog() {
-    return awaitsHint != null || (running && applier.waitsForLog(countsFrom));
+    return awaitsHint != null || awaitsDecisions || (running && applier.waitsForLog(countsFrom));
   }
 
   private boolean mayReplace(long instance) {

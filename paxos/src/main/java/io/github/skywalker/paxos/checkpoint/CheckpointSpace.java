@@ -166,6 +166,11 @@ public final class CheckpointSpace {
     return linkedBytes() > FEW_LINKED_BYTES;
   }
 
+  /** Returns whether the log may lack the space to decide values again after a start. */
+  public boolean isDiskNearlyFull() {
+    return cleaner.isDiskNearlyFull();
+  }
+
   /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. */
   public long oldBytes() {
     return mayDelete()

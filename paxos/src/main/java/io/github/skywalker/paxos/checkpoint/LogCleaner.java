@@ -30,6 +30,7 @@ public final class LogCleaner {
   private final GroupCheckpoints checkpoints;
   private final LogStore log;
   private final LogWriter writer;
+  private final long lastAtStart;
   private final LongSupplier deletableUpTo;
   private final LongConsumer cleaned;
   private final Consumer<IOException> failed;
@@ -58,9 +59,15 @@ public final class LogCleaner {
     this.checkpoints = checkpoints;
     this.log = log;
     this.writer = writer;
+    this.lastAtStart = log.last(options.id());
     this.deletableUpTo = deletableUpTo;
     this.cleaned = cleaned;
     this.failed = failed;
+  }
+
+  /** Returns the last instance that the log held when the group was opened. */
+  long lastAtStart() {
+    return lastAtStart;
   }
 
   /** Deletes nothing until {@link #resume}. */
@@ -100,6 +107,10 @@ public final class LogCleaner {
   synchronized boolean needsCheckpoint() {
     List<Long> kept = checkpoints.instances();
     return !paused && (kept.isEmpty() || log.cleanedUpTo(options.id()) >= kept.get(0));
+  }
+
+  boolean isDiskNearlyFull() {
+    return log.isDiskNearlyFull();
   }
 
   /** Returns whether the disk has room for a checkpoint of this size. */

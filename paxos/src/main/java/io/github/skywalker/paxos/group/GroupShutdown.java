@@ -120,8 +120,8 @@ public final class GroupShutdown {
   /**
    * Returns whether the next start must know all values that are known to be chosen now. Without
    * the hint, it would delete the log below a checkpoint of the last instances (Rule C4), and ask
-   * for these instances although the other members may have deleted them, as a witness does. Rules
-   * C13, W3.
+   * for these instances although the other members may have deleted them, as a witness does. It
+   * would also write these values again, for which a nearly full disk has no room. Rules C13, W3.
    *
    * <p>A group that was not started writes nothing: its promise may be unreadable.
    */
@@ -129,7 +129,9 @@ public final class GroupShutdown {
     return group.life().view().hasStarted()
         && checkpointing != null
         && (checkpointing.checkpoints().space().linksMuch()
-            || (group.storedUpTo() < group.view().chosenUpTo() && group.roles().hasWitness()));
+            || (group.storedUpTo() < group.view().chosenUpTo()
+                && (group.roles().hasWitness()
+                    || checkpointing.checkpoints().space().isDiskNearlyFull())));
   }
 
   /**

@@ -23,7 +23,7 @@ public record GroupUsage(
    * @param eventBytes the part of {@code newestBytes} that consists of events
    * @param roomBytes the space that the next one needs for its copies
    * @param oldBytes the size of the older ones that could be deleted
-   * @param waitsForLog whether the running one waits until the log has written its values
+   * @param waitsForLog whether the running or the next one needs writes of the log
    */
   public record Checkpoints(
       long newest,

@@ -214,10 +214,12 @@ public final class VolumePlan {
    * each turn would use up the reserve. Without a loan, the wait ends when the groups pause.
    */
   private static boolean needsOnlyTheLog(Demands now) {
-    return now.groups().stream().anyMatch(each -> each.checkpoints().waitsForLog())
+    return now.groups().stream()
+            .filter(each -> each.checkpoints().isRunning() || now.toClean().contains(each.id()))
+            .anyMatch(each -> each.checkpoints().waitsForLog())
         && now.groups().stream()
             .filter(each -> now.toClean().contains(each.id()))
-            .allMatch(each -> each.checkpoints().isRunning());
+            .allMatch(each -> each.checkpoints().isRunning() || each.checkpoints().waitsForLog());
   }
 
   /** Asks for one group at a time, because each request can cause a checkpoint on another node. */

@@ -89,6 +89,28 @@ final class VolumePlanTest {
   }
 
   @Test
+  void theReserveIsLentIfAllGroupsThatHoldTheLogNeedItBeforeTheirCheckpoints() {
+    GroupUsage waiting =
+        new GroupUsage(
+            1,
+            new GroupUsage.Checkpoints(1, 0, 0, 0, 0, 0, false, true),
+            new GroupUsage.Machines(true, 0, 0, 0),
+            Freeable.UNKNOWN,
+            0,
+            false,
+            true);
+    List<GroupUsage> groups = List.of(waiting, group(2, 10, 0, unheld(0)));
+
+    assertTrue(lends(Set.of(1), groups));
+    assertFalse(lends(Set.of(1, 2), groups), "group 2 can free space by itself");
+    assertFalse(lends(Set.of(), groups), "no checkpoint would free space");
+  }
+
+  private boolean lends(Set<Integer> toClean, List<GroupUsage> groups) {
+    return plan.divide(new Demands(0, true, true, toClean, 0, false, groups)).lendsReserve();
+  }
+
+  @Test
   void theLogLeavesTheSpaceOfAnArrivingCheckpoint() {
     assertEquals(0, divide(0, false, 0).keptBytes());
     assertEquals(350 * MIB, divide(0, false, 300).keptBytes());
