@@ -25,6 +25,7 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.storage.MemoryLogStore;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -95,8 +96,9 @@ final class CheckpointSchedulerTest {
     }
     kept = GroupCheckpoints.open(disk, directory, GROUP);
     LogCleaner cleaner =
-        new LogCleaner(options, kept, null, null, () -> 1, upTo -> {}, failed -> {});
-    cleaner.pause(); // There is no log.
+        new LogCleaner(
+            options, kept, new MemoryLogStore(), null, () -> 1, upTo -> {}, failed -> {});
+    cleaner.pause(); // The log has no writer.
     scheduler =
         new CheckpointScheduler(
             new GroupContext(
