@@ -94,7 +94,7 @@ class LogToolTest {
     Map<String, byte[]> before = RealNode.contents(data);
     assertEquals(LogTool.INTACT, run("verify", data.toString()), this::out);
     assertOut("node 1 of cluster cluster");
-    assertOut("00000001.segment, 4096 bytes: batches");
+    assertOut(RealNode.segments(data).get(1) + ", 4096 bytes: batches");
     assertOut("group 1: state, last instance 60, cleaned up to 5");
     assertOut("The log is intact, up to batch");
     assertEquals(LogTool.INTACT, run("meta", data.toString()), this::out);
