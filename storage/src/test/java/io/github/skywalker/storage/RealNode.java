@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,10 +84,19 @@ public final class RealNode implements Closeable {
     directory.close();
   }
 
+  /**
+   * Returns the files in the order of their batches, and then those without any. A file that is
+   * prepared late can be used after one with a higher name.
+   */
   static List<Path> segments(Path data) throws IOException {
+    Map<Path, Long> firstBatches = new TreeMap<>();
     try (Stream<Path> all = Files.list(data.resolve("log"))) {
-      return all.filter(path -> path.toString().endsWith(SegmentFile.SUFFIX)).sorted().toList();
+      for (Path file : all.filter(path -> path.toString().endsWith(SegmentFile.SUFFIX)).toList()) {
+        List<BatchFormat.Header> found = batches(file);
+        firstBatches.put(file, found.isEmpty() ? Long.MAX_VALUE : found.get(0).number());
+      }
     }
+    return firstBatches.keySet().stream().sorted(Comparator.comparing(firstBatches::get)).toList();
   }
 
   static void flip(Path file, int at) throws IOException {
