@@ -37,8 +37,8 @@ public final class LocalNode extends LoadedEndpoint {
   /** The ids of managed nodes, by their numbers among the members. */
   private final Map<Integer, Integer> nodeIds = new ConcurrentHashMap<>();
 
-  /** The id of each group of the load; empty until {@link #findGroups} has run. */
-  private volatile int[] ids = {};
+  /** The id of each group of the load. Managed ones are 0, and refuse calls, until found. */
+  private volatile int[] ids;
 
   private volatile ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
 
@@ -89,13 +89,13 @@ public final class LocalNode extends LoadedEndpoint {
     super(work.groups());
     this.isManaged = work.isManaged();
     this.groups = work.groups();
+    this.ids = isManaged ? new int[groups] : IntStream.range(0, groups).toArray();
     if (!isManaged) {
       options
           .self(self)
           .clusterName("benchmark")
           .storage(NodeOptions.Storage.valueOf(work.storage().name()));
       Membership membership = Membership.founding(members);
-      this.ids = IntStream.range(0, groups).toArray();
       for (int id : ids) {
         options.group(
             addMachine(groupOptions.apply(GroupOptions.builder(id).membership(membership)))
@@ -128,7 +128,7 @@ public final class LocalNode extends LoadedEndpoint {
   }
 
   private void findGroups() throws IOException {
-    if (ids.length == 0) {
+    if (isManaged && ids[0] == 0) {
       ids = ManagedGroups.awaitIds(node, groups);
     }
   }
