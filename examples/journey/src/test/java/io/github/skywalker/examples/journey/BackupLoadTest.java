@@ -13,12 +13,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +45,7 @@ class BackupLoadTest {
   @TempDir Path directory;
 
   private final AtomicLong written = new AtomicLong();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile boolean stopped;
 
   /** The number of writes in some time. */
@@ -54,14 +59,20 @@ class BackupLoadTest {
     }
   }
 
+  @AfterEach
+  void endThreads() {
+    stopped = true;
+    threads.shutdown();
+  }
+
   @Test
   void aBackupCostsLessThanAFifthOfTheThroughput() throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), null, false)) {
       cluster.start();
       List<InetSocketAddress> servers = cluster.plan().clientAddresses();
       run(FILLING_CLIENTS, client -> fill(client, servers.get(client % servers.size())))
-          .forEach(BackupLoadTest::join);
-      List<Thread> load =
+          .forEach(CompletableFuture::join);
+      List<CompletableFuture<Void>> load =
           run(CLIENTS, client -> write(client, servers.get(client % servers.size())));
       measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS));
       Part pauses = measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS));
@@ -75,7 +86,7 @@ class BackupLoadTest {
         pauses = pauses.plus(measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS)));
       }
       stopped = true;
-      load.forEach(BackupLoadTest::join);
+      load.forEach(CompletableFuture::join);
       double ratio = backups.perSecond() / pauses.perSecond();
       String figures =
           String.format(
@@ -87,6 +98,7 @@ class BackupLoadTest {
               pauses.perSecond(),
               ratio);
       System.out.println(figures);
+      assertTrue(bytes >> 20 >= MEBIBYTES, figures);
       assertTrue(ratio > 0.8, figures);
     }
   }
@@ -102,24 +114,10 @@ class BackupLoadTest {
     return new Part(written.get() - from, System.nanoTime() - began);
   }
 
-  private static List<Thread> run(int clients, IntConsumer work) {
-    List<Thread> threads = new ArrayList<>();
-    for (int i = 0; i < clients; i++) {
-      int client = i;
-      Thread thread = new Thread(() -> work.accept(client));
-      thread.setDaemon(true);
-      thread.start();
-      threads.add(thread);
-    }
-    return threads;
-  }
-
-  private static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException interrupted) {
-      throw new AssertionError(interrupted);
-    }
+  private List<CompletableFuture<Void>> run(int clients, IntConsumer work) {
+    return IntStream.range(0, clients)
+        .mapToObj(client -> CompletableFuture.runAsync(() -> work.accept(client), threads))
+        .toList();
   }
 
   /** Backs up one group, at the default rate. */
