@@ -162,8 +162,6 @@ final class GroupCopier {
       } while (!staged.seal());
     } catch (DamagedException atSource) {
       throw new UnreadableException(atSource);
-    } finally {
-      staged.close();
     }
     place.keep(0, kept -> kept == instance);
     return new BackupManifest.Group(

@@ -419,17 +419,9 @@ public final class CheckpointFetcher {
 
   /** Ends the transfer. The received files are kept for the next offer of the checkpoint. */
   private void endTransfer() {
-    StagedCheckpoint left = staged;
     window.clear();
     staged = null;
     setProgress(null);
-    if (left != null) {
-      try {
-        left.close();
-      } catch (IOException failed) {
-        log.warn("Group {}: a received file could not be closed.", group.id(), failed);
-      }
-    }
   }
 
   /** Ends the transfer and deletes the received files, because the checkpoint cannot be used. */
@@ -438,9 +430,7 @@ public final class CheckpointFetcher {
         "Group {}: the checkpoint of node {} is refused: {}.", group.id(), node, why.getMessage());
     observer.refused("node " + node, String.valueOf(why.getMessage()));
     StagedCheckpoint refused = staged;
-    window.clear();
-    staged = null;
-    setProgress(null);
+    endTransfer();
     if (refused != null) {
       try {
         refused.discard();

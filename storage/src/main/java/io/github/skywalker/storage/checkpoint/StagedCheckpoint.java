@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An immutable file that a local checkpoint contains is linked, and not received (Rule C11).
  *
+ * <p>No file stays open between two pieces, so a transfer can be abandoned at any time.
+ *
  * <p>Thread: one at a time.
  */
 public final class StagedCheckpoint {
@@ -51,7 +53,6 @@ public final class StagedCheckpoint {
   private final Path directory;
   private final ByteArrayOutputStream manifestSoFar = new ByteArrayOutputStream();
   private @Nullable CheckpointManifest manifest;
-  private Disk.@Nullable DiskFile open;
   private int file;
   private long offset;
   private long doneBytes;
@@ -307,29 +308,33 @@ public final class StagedCheckpoint {
       }
       return true;
     }
-    Disk.DiskFile into = open;
-    if (into == null) {
-      Item item = files().get(file - 1);
-      if (offset == 0 && isShared(item)) {
-        disk.delete(directory.resolve(item.name()));
-      }
-      into = disk.open(prepare(item.name()));
-      open = into;
-      into.truncate(offset);
-    }
-    if (offset / BYTES_BETWEEN_SYNCS != (offset + bytes.length - 1) / BYTES_BETWEEN_SYNCS) {
-      into.force();
-    }
-    into.write(ByteBuffer.wrap(bytes), offset);
+    append(files().get(file - 1), bytes);
     offset += bytes.length;
     doneBytes += bytes.length;
     if (offset == sizeOf(file)) {
-      closeFile();
       file++;
       offset = 0;
     }
     skipPresentFiles();
     return true;
+  }
+
+  private void append(Item item, byte[] bytes) throws IOException {
+    Path path = directory.resolve(item.name());
+    if (offset == 0 && isShared(item)) {
+      disk.delete(path);
+    } else if (offset > 0 && !disk.exists(path)) {
+      throw new IOException(path + " was deleted during the transfer");
+    }
+    try (Disk.DiskFile into = disk.open(prepare(item.name()))) {
+      if (into.size() > offset) {
+        into.truncate(offset);
+      }
+      if (offset / BYTES_BETWEEN_SYNCS != (offset + bytes.length - 1) / BYTES_BETWEEN_SYNCS) {
+        into.force();
+      }
+      into.write(ByteBuffer.wrap(bytes), offset);
+    }
   }
 
   private void completeManifest() throws IOException {
@@ -403,14 +408,6 @@ public final class StagedCheckpoint {
     return path;
   }
 
-  private void closeFile() throws IOException {
-    Disk.DiskFile done = open;
-    open = null;
-    if (done != null) {
-      done.close();
-    }
-  }
-
   /**
    * Reads and syncs all files. If they match the manifest, the directory becomes a checkpoint of
    * the group. Otherwise deletes the files that do not match, so that they are received again.
@@ -470,16 +467,8 @@ public final class StagedCheckpoint {
     }
   }
 
-  /**
-   * Closes the open file. The received data stays on disk, so that the transfer can continue later.
-   */
-  public void close() throws IOException {
-    closeFile();
-  }
-
   /** Deletes the received data. */
   public void discard() throws IOException {
-    closeFile();
     DurableFiles.deleteTree(disk, directory);
   }
 }

@@ -216,7 +216,6 @@ final class ImmutableFilesTest {
     CheckpointManifest offered = sender.take(2, "a", "b");
     StagedCheckpoint interrupted = offer(offered);
     sendNextFile(offered, interrupted);
-    interrupted.close();
     receiver.checkpoints.delete(1); // Only the machine and the transfer have the file now.
 
     transfer(offered);

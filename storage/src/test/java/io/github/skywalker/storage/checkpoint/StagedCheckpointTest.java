@@ -101,7 +101,6 @@ final class StagedCheckpointTest {
     for (int at = 0; at < more; at += piece) {
       staged.write(2, at, Arrays.copyOfRange(large, at, (int) Math.min(more, at + piece)));
     }
-    staged.close();
     StagedCheckpoint again = staged(manifest.encode());
     assertEquals(2, again.file());
     assertEquals(StagedCheckpoint.BYTES_BETWEEN_SYNCS, again.offset());
@@ -117,7 +116,6 @@ final class StagedCheckpointTest {
         manifest(item("machine-1001/a", "alpha"), item("machine-1001/nothing", ""));
     StagedCheckpoint staged = withManifest(manifest);
     assertTrue(staged.write(1, 0, "alpha".getBytes(UTF_8)));
-    staged.close();
     try (var received = Files.walk(checkpoints.directory())) {
       Files.delete(received.filter(path -> path.endsWith("nothing")).findFirst().orElseThrow());
     }
@@ -127,10 +125,19 @@ final class StagedCheckpointTest {
   }
 
   @Test
+  void aLatePieceDoesNotCreateADeletedFileAgain() throws IOException {
+    StagedCheckpoint staged = withManifest(TWO);
+    assertTrue(staged.write(1, 0, "al".getBytes(UTF_8)));
+    checkpoints.deleteAll();
+
+    assertThrows(IOException.class, () -> staged.write(1, 2, "pha".getBytes(UTF_8)));
+    assertFalse(Files.exists(checkpoints.directory()));
+  }
+
+  @Test
   void aNewTransferDeletesTheReceivedDataOfAnotherOne() throws IOException {
     StagedCheckpoint first = withManifest(TWO);
     first.write(1, 0, "alpha".getBytes(UTF_8));
-    first.close();
     CheckpointManifest other = manifest(item("machine-1001/c", "gamma"));
     StagedCheckpoint second = withManifest(other);
     assertEquals(1, second.file());
@@ -144,7 +151,7 @@ final class StagedCheckpointTest {
 
   @Test
   void aStartDeletesPartialCheckpointsThatAreOlderThanTheNewestOne() throws IOException {
-    withManifest(TWO).close();
+    withManifest(TWO);
     for (long own : new long[] {INSTANCE - 1, INSTANCE + 1}) {
       checkpoints.begin(own, List.of());
       checkpoints.seal(own, new byte[0]);
@@ -182,7 +189,6 @@ final class StagedCheckpointTest {
   void anIncompleteTransferIsNoCheckpoint() throws IOException {
     StagedCheckpoint staged = withManifest(TWO);
     staged.write(1, 0, "alpha".getBytes(UTF_8));
-    staged.close();
     assertFalse(staged.seal());
     assertEquals(List.of(), checkpoints.instances());
   }

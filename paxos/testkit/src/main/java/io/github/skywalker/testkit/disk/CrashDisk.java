@@ -67,6 +67,7 @@ public final class CrashDisk implements Disk {
   private NavigableMap<Path, DiskNode> durableNames = new TreeMap<>();
   private final List<NameChange> pendingNames = new ArrayList<>();
   private final Set<Path> locks = new HashSet<>();
+  private final Set<OpenFile> openFiles = new HashSet<>();
   private Faults faults = (operation, file) -> null;
   private DiskCorruption corruption = new DiskCorruption() {};
   private long capacity = Long.MAX_VALUE;
@@ -176,6 +177,12 @@ public final class CrashDisk implements Disk {
   public synchronized void kill() {
     life++;
     locks.clear();
+    openFiles.clear();
+  }
+
+  /** Returns the files that are open, by the names with which they were opened. */
+  public synchronized List<Path> openFiles() {
+    return openFiles.stream().map(file -> file.path).sorted().toList();
   }
 
   /** Returns a copy with only the durable content. */
@@ -229,7 +236,9 @@ public final class CrashDisk implements Disk {
     } else if (node.directory) {
       throw new IOException(file + " is a directory");
     }
-    return new OpenFile(file, node, life);
+    OpenFile opened = new OpenFile(file, node, life);
+    openFiles.add(opened);
+    return opened;
   }
 
   /**
@@ -650,6 +659,7 @@ public final class CrashDisk implements Disk {
     public void close() {
       synchronized (CrashDisk.this) {
         closed = true;
+        openFiles.remove(this);
       }
     }
 

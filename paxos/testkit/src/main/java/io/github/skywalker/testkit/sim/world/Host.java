@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -410,6 +411,10 @@ public final class Host {
   /** Ends a process that has closed itself. */
   public void closed(SimProcess which) {
     if (process == which) {
+      List<Path> open = disk.disk().openFiles();
+      if (!open.isEmpty()) {
+        judge.fail("a closed node has no open file", "node %d has %s", id, open);
+      }
       kill();
     }
   }
