@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -21,6 +22,13 @@ final class QuotedExceptionsTest {
     Fields report = Fields.of(new Row().with("halted", QUOTED));
 
     assertEquals(List.of("java.lang.Error: broken"), report.all("halted"));
+  }
+
+  @Test
+  void aQueryThatThrowsIsNotTakenForAnElection() {
+    assertEquals(
+        "TRYAGAIN group 0 could not answer (damaged)",
+        GroupErrors.ofRead(0, new NodeException(Status.CONFLICT, "damaged")));
   }
 
   @Test

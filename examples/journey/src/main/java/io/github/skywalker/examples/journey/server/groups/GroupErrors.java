@@ -24,7 +24,7 @@ public final class GroupErrors {
 
   /** Describes a proposal whose status is not {@link Status#OK}. */
   public static String ofProposal(int group, ProposeResult result) {
-    String what = describe(group, result.status(), result.detail());
+    String what = describe(group, reasonOf(result.status()), result.detail());
     return switch (result.status()) {
       case TOO_LARGE -> "ERR " + what;
       default ->
@@ -38,28 +38,33 @@ public final class GroupErrors {
   public static String ofRead(int group, Throwable thrown) {
     Throwable cause = cause(thrown);
     if (cause instanceof NodeException known) {
-      return "TRYAGAIN " + describe(group, known.status(), String.valueOf(known.getMessage()));
+      // A query that throws has this status, for example because it reads a damaged file.
+      String reason =
+          known.status() == Status.CONFLICT ? "could not answer" : reasonOf(known.status());
+      return "TRYAGAIN " + describe(group, reason, String.valueOf(known.getMessage()));
     }
     return "ERR group " + group + ": " + cause.getMessage();
   }
 
-  private static String describe(int group, Status status, String detail) {
-    String sentence =
-        switch (status) {
-          case OVERLOADED -> "has too many commands waiting";
-          case TIMEOUT, CANCELLED -> "did not decide in time";
-          case HALTED -> "has halted on this node; see its log";
-          case UNAVAILABLE -> "accepts no more commands on this node; see its log";
-          case STOPPED -> "has stopped on this node";
-          case NOT_MASTER, CONFLICT, NOT_CAUGHT_UP -> "has changed its master or members";
-          case INVALID_NODE -> "is not served by this node";
-          case TOO_LARGE -> "does not accept a command of this size";
-          case OK -> "has executed the command";
-        };
+  private static String reasonOf(Status status) {
+    return switch (status) {
+      case OVERLOADED -> "has too many commands waiting";
+      case TIMEOUT, CANCELLED -> "did not decide in time";
+      case HALTED -> "has halted on this node; see its log";
+      case UNAVAILABLE -> "accepts no more commands on this node; see its log";
+      case STOPPED -> "has stopped on this node";
+      case NOT_MASTER, CONFLICT, NOT_CAUGHT_UP -> "has changed its master or members";
+      case INVALID_NODE -> "is not served by this node";
+      case TOO_LARGE -> "does not accept a command of this size";
+      case OK -> "has executed the command";
+    };
+  }
+
+  private static String describe(int group, String reason, String detail) {
     return "group "
         + group
         + " "
-        + sentence
+        + reason
         + (detail.isEmpty() ? "" : " (" + MachineExceptions.show(detail) + ")");
   }
 }
