@@ -8,6 +8,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
+import io.github.skywalker.util.ExceptionText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,28 +39,29 @@ record Questions(GroupContext context, Applier applier) {
     try {
       return Objects.requireNonNull(captured.answer(), "its answer is null");
     } catch (NodeException failed) {
-      throw failed.status() == Status.UNAVAILABLE ? failed : notAnswered(failed);
-    } catch (Exception failed) {
-      throw notAnswered(failed);
+      throw notAnswered(
+          failed.status() == Status.UNAVAILABLE ? Status.UNAVAILABLE : Status.CONFLICT, failed);
+    } catch (Throwable failed) {
+      throw notAnswered(Status.CONFLICT, failed);
     }
   }
 
   private <T> T call(Callable<T> ofMachine) {
     try {
       return Objects.requireNonNull(ofMachine.call(), "its answer is null");
-    } catch (Exception failed) {
-      throw notAnswered(failed);
+    } catch (Throwable failed) {
+      throw notAnswered(Status.CONFLICT, failed);
     }
   }
 
-  private NodeException notAnswered(Exception failed) {
+  private NodeException notAnswered(Status status, Throwable failed) {
     NodeException why =
         new NodeException(
-            Status.CONFLICT,
+            status,
             "The machine of group "
                 + context.options().id()
                 + " has not answered the query: "
-                + failed);
+                + ExceptionText.of(failed));
     why.initCause(failed);
     return why;
   }
