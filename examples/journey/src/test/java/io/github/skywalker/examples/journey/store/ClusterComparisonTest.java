@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -149,6 +150,17 @@ class ClusterComparisonTest {
   @Tag("extended")
   void eachOptionOfEachCommandWorksOnEachKindOfServer() throws Exception {
     run(Integer.getInteger("commands", 0));
+  }
+
+  @Test
+  @Tag("extended")
+  void anOverflowInAScriptDoesNotChangeALaterSort() throws Exception {
+    List<String[]> commands =
+        Stream.of("rpush l1 2.5 1.5", "eval return(tostring(10^400)) 0", "sort_ro l1")
+            .map(line -> line.split(" ", 0))
+            .toList();
+
+    check(CommandMix.withClearedErrno(commands), role(0));
   }
 
   @Test

@@ -58,6 +58,12 @@ final class CommandMix {
   private static final String[] MULTI = {"multi"};
   private static final String[] EXEC = {"exec"};
 
+  /**
+   * Redis 7.0 does not clear errno before SORT parses a weight. After an overflow in a script of
+   * any connection, it refuses valid weights. This command clears errno, and changes no data.
+   */
+  private static final String[] CLEAR_ERRNO = {"zunion", "1", "none", "weights", "1.5"};
+
   /** In another place, these options would make a result depend on the clock. */
   private static final Set<String> TIMED_OPTIONS = Set.of("ex", "px", "gt", "lt");
 
@@ -137,7 +143,20 @@ final class CommandMix {
       }
       part.forEach(step -> append(step, commands));
     }
-    return new Pipeline(commands, steps.size());
+    return new Pipeline(withClearedErrno(commands), steps.size());
+  }
+
+  /** Inserts {@link #CLEAR_ERRNO} before each SORT, also before one in a script. */
+  static List<String[]> withClearedErrno(List<String[]> commands) {
+    List<String[]> all = new ArrayList<>();
+    for (String[] words : commands) {
+      if (Stream.of(words)
+          .anyMatch(word -> word.equalsIgnoreCase("sort") || word.equalsIgnoreCase("sort_ro"))) {
+        all.add(CLEAR_ERRNO);
+      }
+      all.add(words);
+    }
+    return all;
   }
 
   private static boolean isRead(List<String[]> step) {
@@ -161,7 +180,7 @@ final class CommandMix {
       commands.add(new String[] {"select", "" + random.nextInt(EXCHANGING_DATABASES)});
       commands.addAll(sequence);
     }
-    return new Pipeline(commands, commands.size() - drawn.size());
+    return new Pipeline(withClearedErrno(commands), commands.size() - drawn.size());
   }
 
   /** Like {@link #exclusive}, for commands that change the state of their connections. */
