@@ -20,6 +20,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <pthread.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -35,7 +36,7 @@
 /* The bytes of the control page. */
 enum { FAIL_SYNC = 0, FAIL_WRITE = 1, NO_SPACE = 2, SYNC_MILLIS_LOW = 4, SYNC_MILLIS_HIGH = 5 };
 
-enum { PIECE = 512, CONTROL_BYTES = 65536, TABLE_OFFSET = 4096 };
+enum { PIECE = 512, CONTROL_BYTES = 65536, TABLE_OFFSET = 4096, OPEN_DIRECTORIES = 16 };
 
 /* An entry of the table: a file with unsynced appends. The inode of a free entry is 0. */
 struct appended {
@@ -229,6 +230,32 @@ static int write_out(int file, dev_t device, ino_t inode) {
   }
   forget(device, inode);
   return 0;
+}
+
+static int write_out_path(const char *path, const struct stat *what, int kind, struct FTW *place) {
+  (void)place;
+  int file = first != NULL && kind == FTW_F ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+  if (file >= 0) {
+    if (write_out(file, what->st_dev, what->st_ino) != 0) {
+      perror(path);
+    }
+    close(file);
+  }
+  return 0;
+}
+
+/*
+ * Lets the bytes of pwrite survive an orderly exit, as the page cache does. If no unsynced data may
+ * survive, they are lost, like in a power failure just after the exit.
+ */
+__attribute__((destructor)) static void end(void) {
+  if (keep > 0 && root_length > 0) {
+    pthread_mutex_lock(&lock);
+    if (first != NULL && nftw(root, write_out_path, OPEN_DIRECTORIES, FTW_PHYS) != 0) {
+      perror(root);
+    }
+    pthread_mutex_unlock(&lock);
+  }
 }
 
 static int hold(const struct stat *what, const unsigned char *bytes, size_t length, off64_t at) {

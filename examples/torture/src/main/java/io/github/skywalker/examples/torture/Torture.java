@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -51,10 +52,17 @@ final class Torture {
   private final Results results;
   private final History history = new History();
   private final Keys keys;
+  private final Predicate<Results> isEnough;
   private volatile boolean passed;
   private boolean ended;
 
   Torture(RunSettings settings, PrintStream out) {
+    this(settings, out, results -> false);
+  }
+
+  /** Creates a run whose faults end early if its results fulfil a condition. */
+  Torture(RunSettings settings, PrintStream out, Predicate<Results> isEnough) {
+    this.isEnough = isEnough;
     this.settings = settings;
     this.out = out;
     this.results = new Results(out);
@@ -203,7 +211,8 @@ final class Torture {
         new LedgerRestarts(cluster, ledger, recovery).rollOut(injector, out);
         work.useNewVersion();
       }
-      injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds());
+      injector.run(() -> System.nanoTime() - end >= 0 || isEnough.test(results));
       heal(recovery, checks);
       workload.stop();
     } finally {

@@ -14,6 +14,7 @@ import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -113,11 +114,16 @@ class TortureTest {
   }
 
   private Results runManaged(int seconds, List<Fault> faults, String front) throws Exception {
-    return runService(ServiceSettings.Kind.MANAGED, seconds, faults, front);
+    return runService(ServiceSettings.Kind.MANAGED, seconds, faults, front, results -> false);
   }
 
   private Results runService(
-      ServiceSettings.Kind kind, int seconds, List<Fault> faults, String front) throws Exception {
+      ServiceSettings.Kind kind,
+      int seconds,
+      List<Fault> faults,
+      String front,
+      Predicate<Results> isEnough)
+      throws Exception {
     return new Torture(
             new RunSettings(
                 ServiceSettings.of(kind),
@@ -134,7 +140,8 @@ class TortureTest {
                 directory.resolve("run"),
                 true,
                 front),
-            System.out)
+            System.out,
+            isEnough)
         .run();
   }
 
@@ -164,7 +171,10 @@ class TortureTest {
         List.of("a second cluster"), Fault.EMPTY_JOIN_NODES, BrokenBuild.NO_INVITATIONS);
   }
 
-  /** Needs the jar of the ledger, which a build of all modules leaves. */
+  /**
+   * Needs the jar of the ledger, which a build of all modules leaves. Only some restarts use the
+   * kept feed, which reveals the defect. So the restarts continue until the first error.
+   */
   @Test
   @Tag("long")
   void aHaltAfterAnOrderlyRestartIsDetected() throws Exception {
@@ -173,7 +183,11 @@ class TortureTest {
 
     Results results =
         runService(
-            ServiceSettings.Kind.LEDGER, 60, List.of(Fault.ROLLING_RESTART), broken.toString());
+            ServiceSettings.Kind.LEDGER,
+            1200,
+            List.of(Fault.ROLLING_RESTART),
+            broken.toString(),
+            found -> !found.wrong().isEmpty());
 
     String wrong = results.wrong().toString();
     assertTrue(wrong.contains("halts without a fault"), () -> "seed " + SEED + " found " + wrong);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Causes faults, one after the other, in a sequence that depends on the seed. Runs on the caller's
@@ -74,16 +75,15 @@ public final class FaultInjector {
   }
 
   /**
-   * Causes faults until the given time of {@link System#nanoTime}. The selected faults of a managed
-   * cluster first happen once each, however long that takes, so that a short run on a slow machine
-   * omits none.
+   * Causes faults until a condition holds. The selected faults of a managed cluster first happen
+   * once each, however long that takes, so that a short run on a slow machine omits none.
    */
-  public void run(long untilNanos) throws IOException, InterruptedException {
+  public void run(BooleanSupplier isOver) throws IOException, InterruptedException {
     Queue<Fault> first = new ArrayDeque<>();
     if (settings.service().kind().isManaged()) {
       settings.faults().stream().filter(cluster::canHave).forEach(first::add);
     }
-    while (!first.isEmpty() || System.nanoTime() < untilNanos) {
+    while (!first.isEmpty() || !isOver.getAsBoolean()) {
       causeAndRepair(first.isEmpty() ? anyFault() : first.remove());
     }
   }

@@ -120,6 +120,14 @@ class PowerLossTest {
     assertEquals("one", afterPowerLoss());
   }
 
+  @Test
+  void positionedWritesSurviveAnExitIfAnyUnsyncedDataMaySurvive() throws IOException {
+    perform(1, "open b, pwrite one 0, pwrite two 3, pwrite N 1, close, rename b a");
+    control.endProcess(data, false);
+
+    assertEquals("oNetwo", Files.readString(data.resolve("a")));
+  }
+
   /** The chance that all 100 appends survive is negligible. */
   @Test
   void theAppendsThatSurviveByChanceAreTheFirstOnes() throws IOException {
