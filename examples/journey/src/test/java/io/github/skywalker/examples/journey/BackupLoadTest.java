@@ -39,6 +39,7 @@ class BackupLoadTest {
   private static final int MEBIBYTES = Integer.getInteger("mebibytes", 1024);
   private static final int CLIENTS = 32;
   private static final int FILLING_CLIENTS = 8;
+  private static final int ATTEMPTS = 5;
   private static final int MILLIS = 120_000;
   private static final long PAUSE_SECONDS = 10;
 
@@ -132,13 +133,24 @@ class BackupLoadTest {
   private static void fill(int client, InetSocketAddress server) {
     byte[] value = new byte[1 << 20];
     Random random = new Random(client);
-    try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
-      for (int i = client; i < MEBIBYTES; i += FILLING_CLIENTS) {
-        random.nextBytes(value);
-        set(connection, "large " + i, value);
+    for (int i = client; i < MEBIBYTES; i += FILLING_CLIENTS) {
+      random.nextBytes(value);
+      store(server, "large " + i, value);
+    }
+  }
+
+  /** A server closes its connections after a long garbage collection, which large values cause. */
+  private static void store(InetSocketAddress server, String key, byte[] value) {
+    for (int attempt = 1; ; attempt++) {
+      try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
+        set(connection, key, value);
+        return;
+      } catch (IOException failed) {
+        if (attempt == ATTEMPTS) {
+          throw new UncheckedIOException(failed);
+        }
+        System.out.println(key + " is written again after " + failed);
       }
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
     }
   }
 
