@@ -126,9 +126,25 @@ final class CrashStartTest {
     }
   }
 
+  /** Leaves out compactions, which run beside a start and read for as long as it takes. */
   private static long bytesRead() throws IOException {
-    return Long.parseLong(
-        Files.readAllLines(Path.of("/proc/self/io")).get(0).replace("rchar: ", ""));
+    long compacted = 0;
+    for (Path thread : MoreFiles.listFiles(Path.of("/proc/self/task"))) {
+      try {
+        if (Files.readString(thread.resolve("comm")).startsWith("rocksdb:low")) {
+          compacted += bytesRead(thread);
+        }
+      } catch (IOException failure) {
+        if (Files.exists(thread)) { // Otherwise it has ended, which those of RocksDB never do.
+          throw failure;
+        }
+      }
+    }
+    return bytesRead(Path.of("/proc/self")) - compacted;
+  }
+
+  private static long bytesRead(Path task) throws IOException {
+    return Long.parseLong(Files.readAllLines(task.resolve("io")).get(0).replace("rchar: ", ""));
   }
 
   /**
@@ -170,7 +186,7 @@ final class CrashStartTest {
         node.control().local().checkpoint(group).join();
         write(node, group, rows - ROWS_AFTER_CHECKPOINT, rows);
       }
-      assertTrue(restart(engine, group, rows, "after a crash") < 40_000_000 + STATE_BYTES / 100);
+      assertTrue(restart(engine, group, rows, "after a crash") < 30_000_000 + STATE_BYTES / 100);
 
       Files.writeString(directory.resolve("groups/" + group + "/loading"), "0");
       assertTrue(restart(engine, group, rows, "after a crash during a load") > STATE_BYTES * 0.9);
