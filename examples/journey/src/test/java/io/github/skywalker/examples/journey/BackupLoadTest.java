@@ -139,7 +139,7 @@ class BackupLoadTest {
     }
   }
 
-  /** A server closes its connections after a long garbage collection, which large values cause. */
+  /** Under concurrent large writes, a server can pause and then close its connections. */
   private static void store(InetSocketAddress server, String key, byte[] value) {
     for (int attempt = 1; ; attempt++) {
       try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
