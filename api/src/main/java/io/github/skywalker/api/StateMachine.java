@@ -179,6 +179,15 @@ public interface StateMachine {
   }
 
   /**
+   * Announces {@link #discardStoredState} on a full disk, while another call may still run. If that
+   * call waits for disk space, make it throw, because only the deletion frees space. The node only
+   * logs the exception, so the deletion must work after it. Must not block. Thread: any.
+   *
+   * <p>A managed group gets new machines instead: see {@link CloseableMachine#beforeClose}.
+   */
+  default void beforeDiscard() {}
+
+  /**
    * The highest instance whose effects the machine already contains. Instances up to it are not
    * executed again. Default: 0, for a machine that starts empty. A machine that stores its own
    * state durably returns the instance of that state. It is called before the first execution, and

@@ -22,6 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies chosen values to the user's state machines of one group, in the order of the instances,
@@ -49,6 +51,8 @@ public final class Applier {
     /** Returns the value of an instance that the log contains. */
     Value read(long instance) throws IOException;
   }
+
+  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
 
   /** The approximate memory that a value uses in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 256;
@@ -100,6 +104,9 @@ public final class Applier {
   private volatile boolean stopped;
 
   private volatile boolean closed;
+
+  /** Whether the state will be deleted, so that a failure of the running call does not count. */
+  private volatile boolean isDiscarding;
 
   /** Whether the machines may be loading a checkpoint. */
   private volatile boolean loading;
@@ -241,6 +248,7 @@ public final class Applier {
           machines = next.machines;
           feed().clear();
           inOrderOfOptions = next.inOrderOfOptions;
+          isDiscarding = false;
           appliedUpTo = 0;
           toldWakeUp = Long.MAX_VALUE;
           stopped = false; // Before the checks, so that a concurrent stop is not lost.
@@ -264,6 +272,21 @@ public final class Applier {
   /** Returns whether {@link #discardState} can make some machines delete their stored state. */
   public static boolean canDiscard(List<StateMachine> machines) {
     return machines.stream().allMatch(MachineCalls::canDiscard);
+  }
+
+  /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
+  public void announceDiscard() {
+    isDiscarding = true;
+    inOrderOfOptions.stream()
+        .filter(StateMachine::storesOwnState)
+        .forEach(StateMachine::beforeDiscard);
+  }
+
+  private void logEndedCall(@Nullable Throwable fault) {
+    logger.info(
+        "Group {}: a call of a machine has failed before the deletion of its state: {}",
+        group,
+        fault == null ? "its result is wrong" : ExceptionText.quote(fault));
   }
 
   /**
@@ -469,6 +492,10 @@ public final class Applier {
       return machines.restore(instance, time, checkpoint, trusted);
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
+      if (isDiscarding) {
+        logEndedCall(fault);
+        return false;
+      }
       fail(
           instance,
           "the checkpoint of group "
@@ -556,7 +583,12 @@ public final class Applier {
       outputs = machines.execute(instance, time, value, verdicts, skips, large);
     } catch (MachineFailedException failed) {
       stopped = true;
-      listener.machineFailed(failed.failure(entries, verdicts));
+      MachineFailure failure = failed.failure(entries, verdicts);
+      if (isDiscarding) {
+        logEndedCall(failure.thrown());
+      } else {
+        listener.machineFailed(failure);
+      }
       runAwaited();
     } catch (StateMachines.ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());

@@ -298,10 +298,15 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   }
 
   @Override
+  public final void beforeDiscard() {
+    database.beginStop();
+  }
+
+  @Override
   public final void discardStoredState() throws IOException {
     commits.lock.lock();
     try {
-      if (executedUpTo() > 0 || database.isIncomplete()) {
+      if (executedUpTo() > 0 || database.isIncomplete() || database.db().writer.isStopping()) {
         use(database.clear());
         commits.onCleared(database);
       }

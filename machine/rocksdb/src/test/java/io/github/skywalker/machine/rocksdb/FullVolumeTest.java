@@ -13,6 +13,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
@@ -21,6 +22,8 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,8 +59,13 @@ class FullVolumeTest {
 
   /** Stores values that cannot be compressed, under keys in no order. */
   private final class Blobs extends RocksMachine<String, String, String> {
-    Blobs(RocksDatabase database) {
+    private final int node;
+    private final RocksWriter firstWriter;
+
+    Blobs(int node, RocksDatabase database) {
       super(database, CODECS);
+      this.node = node;
+      this.firstWriter = database.db().writer;
     }
 
     @Override
@@ -77,6 +86,12 @@ class FullVolumeTest {
           }
         }
         case "delete" -> state.delete(key(words[1]));
+        case "stall" -> {
+          if (node == Integer.parseInt(words[1])) { // Like a write on a disk that stays full.
+            Await.slowly(300, "the end of the wait").until(firstWriter::isStopping);
+            throw new UncheckedIOException(new IOException("the disk is full"));
+          }
+        }
         case "empty" -> state.deleteRange(bytes("0"), bytes("A"));
         default -> state.deleteRange(bytes("0"), bytes("5"));
       }
@@ -99,6 +114,7 @@ class FullVolumeTest {
   private final List<Node> nodes = new ArrayList<>();
   private final RocksEngine.Builder engines = RocksEngine.builder();
   private Closer running = Closer.create();
+  private UnaryOperator<GroupOptions.Builder> groupOptions = group -> group;
   private int groups = 1;
   private boolean emits;
   private int segmentMebibytes = 8;
@@ -137,9 +153,14 @@ class FullVolumeTest {
               .segmentBytes(segmentMebibytes << 20)
               .diskReserveBytes(RESERVE_BYTES);
       for (int group = 0; group < groups; group++) {
-        Blobs machine = new Blobs(engine.open(volume(member).resolve("state/" + group)));
+        Blobs machine =
+            new Blobs(member.nodeId(), engine.open(volume(member).resolve("state/" + group)));
         options.group(
-            GroupOptions.builder(group).foundingMembers(members).machine(machine).build());
+            groupOptions
+                .apply(GroupOptions.builder(group))
+                .foundingMembers(members)
+                .machine(machine)
+                .build());
       }
       Node node = PaxosNode.start(options.build());
       running.register(node::close);
@@ -280,6 +301,35 @@ class FullVolumeTest {
 
     awaitHealth();
     assertEquals("absent", ask(nodes.get(2), 15));
+  }
+
+  @Test
+  void aWriteThatWaitsForSpaceDoesNotBlockTheDeletionOfItsState() throws Exception {
+    groupOptions = group -> group.keptInstances(0).keptCheckpoints(1);
+    create(List.of(4 * VOLUME_MEBIBYTES, 4 * VOLUME_MEBIBYTES, VOLUME_MEBIBYTES));
+    int keys = VOLUME_KEYS / 2;
+    for (int key = 0; key < keys; key += IN_FLIGHT) {
+      putWhenPossible(key);
+    }
+    assertEquals("present", ask(nodes.get(2), keys - 1));
+    nodes.get(2).control().local().checkpoint(0).join();
+    assertTrue(run(List.of("stall 3")));
+
+    // These commands fill the log of node 3, and do not enlarge the state.
+    for (int sent = 0; sent < keys; sent += IN_FLIGHT) {
+      assertTrue(run(Collections.nCopies(IN_FLIGHT, "delete 14" + PADDING)));
+    }
+
+    nodes.subList(0, 2).forEach(node -> node.control().local().checkpoint(0).join());
+
+    Await.slowly(60, "a repair in place")
+        .until(() -> nodes.get(2).statistics().repairs().begun().get(RepairCause.NO_ROOM) > 0);
+    long last = nodes.get(0).report(0).chosenUpTo();
+    Await.slowly(90, "the return of the member")
+        .until(() -> nodes.get(2).report(0).appliedUpTo() >= last);
+    awaitHealth();
+    assertEquals("absent", ask(nodes.get(2), 14));
+    assertEquals("present", ask(nodes.get(2), 15));
   }
 
   private long freeBytes(Member member) {

@@ -63,6 +63,9 @@ public final class Database implements StateMachine, AutoCloseable {
   private volatile Keyspace.Summary summary;
   private volatile long executedUpTo;
 
+  /** Whether the files must be replaced even if they are empty, because their use has ended. */
+  private volatile boolean isDiscarding;
+
   /** Opens a database with a cache of the given size. */
   Database(Path directory, int group, int groups, long cacheBytes) throws IOException {
     this.group = group;
@@ -436,9 +439,24 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public void beforeDiscard() {
+    beginStop();
+    isDiscarding = true;
+  }
+
+  @Override
   public void discardStoredState() throws IOException {
-    if (executedUpTo > 0) {
-      change(this::clear);
+    lock.lock();
+    try {
+      if (executedUpTo > 0 || isDiscarding) {
+        isDiscarding = false;
+        clear();
+      }
+    } catch (UncheckedIOException failure) {
+      disk().abandon(failure);
+      throw unwrap(failure);
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -6,6 +6,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteStreams;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine of a managed group on one server: a {@link Database} that also answers the
  * questions of other servers, and emits the events that their clients wait for. Thread: any.
  */
-public final class ManagedReplica implements QueryMachine {
+public final class ManagedReplica implements QueryMachine, CloseableMachine {
 
   /** The first version in which a group emits its events. Release 0.3.0 has version 0. */
   public static final int FEED_VERSION = 2;
@@ -304,6 +305,15 @@ public final class ManagedReplica implements QueryMachine {
     database.discardStoredState();
     restartEvents();
   }
+
+  @Override
+  public void beforeClose() {
+    database.beginStop();
+  }
+
+  /** Leaves the database open. Its owner closes it when clients no longer find this replica. */
+  @Override
+  public void close() {}
 
   @Override
   public boolean usesTime() {

@@ -1,21 +1,30 @@
 package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.storage.disk.SmallMount;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -117,6 +126,65 @@ class DatabaseDiskTest {
       assertEquals(count, replica.database.executedUpTo());
       assertEquals("" + count, replica.call("lrem", "list", "0", element));
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void aDatabaseWhoseWriteWaitsForSpaceCanBeDiscarded() throws Exception {
+    try (SmallMount disk = SmallMount.at(directory, 512);
+        Replica replica = new Replica(directory.resolve("0"), Replica.TINY_CACHE)) {
+      endAWaitingWrite(disk, replica.database, replica.database::beforeDiscard);
+
+      replica.database.discardStoredState();
+
+      assertEquals("1", replica.run("incr k"));
+      replica.restart();
+      assertEquals("2", replica.run("incr k"));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void theEndOfAManagedReplicaEndsAWriteThatWaitsForSpace() throws Exception {
+    var unused = SharedEngine.get(null); // A native library on the volume would keep it mounted.
+    try (SmallMount disk = SmallMount.at(directory, 512)) {
+      ManagedReplica replica =
+          ManagedReplica.open(
+              new DatabaseDirectory(directory, 1),
+              0,
+              OptionalInt.of(0),
+              1,
+              new ManagedReplica.Shared());
+      try (Database database = replica.database()) {
+        endAWaitingWrite(
+            disk, database, assertInstanceOf(CloseableMachine.class, replica)::beforeClose);
+      }
+    }
+  }
+
+  private void endAWaitingWrite(SmallMount disk, Database database, Runnable announcement)
+      throws Exception {
+    Path filler = disk.fill(0);
+    byte[] value = new Proposal().add(Replica.words("set", "k", noise(10_000)), false).encode();
+    FutureTask<Void> writes =
+        new FutureTask<>(
+            () -> {
+              for (long instance = 1; ; instance++) {
+                database.execute(
+                    new Execution(0, instance, 1, ByteBuffer.wrap(value), Instant.EPOCH, 0, false));
+                database.flush();
+              }
+            });
+    new Thread(writes).start();
+    Conditions.await("a write that waits for space", () -> writes.isDone() || isWaiting());
+    assertFalse(writes.isDone());
+
+    announcement.run();
+
+    Conditions.await("the end of the write", writes::isDone);
+    String failure = assertThrows(ExecutionException.class, writes::get).getMessage();
+    assertTrue(failure.contains("the disk is full"), failure);
+    Files.delete(filler);
   }
 
   /** Returns whether a thread waits to repeat a call of RocksDB. */

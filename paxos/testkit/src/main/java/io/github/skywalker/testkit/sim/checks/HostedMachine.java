@@ -173,6 +173,11 @@ public final class HostedMachine implements QueryMachine {
   }
 
   @Override
+  public void beforeDiscard() {
+    machine.beforeDiscard();
+  }
+
+  @Override
   public void discardStoredState() throws IOException {
     heldUpTo = 0;
     recorder.discardStoredState();
