@@ -126,6 +126,24 @@ final class FileSystemFaultTest {
   }
 
   @Test
+  void aStartWithoutAnySpaceNamesTheDirectoryAndTheRemedy() throws Exception {
+    cluster.stop(3);
+    Path data = cluster.dataDirectory(3);
+    Path before = Files.move(data, directory.resolve("before"));
+    try (SmallMount mount = SmallMount.at(Files.createDirectory(data), 512)) {
+      copy(before, data);
+      Path filler = mount.fill(0);
+
+      String refusal = assertThrows(IOException.class, () -> cluster.start(3)).getMessage();
+
+      assertTrue(refusal.contains(data.toString()) && refusal.contains("Free some space"), refusal);
+      Files.delete(filler);
+      cluster.start(3);
+      cluster.stop(3);
+    }
+  }
+
+  @Test
   void aReadOnlyDirectoryIsRefused() throws Exception {
     cluster.stop(3);
     Path data = cluster.dataDirectory(3);

@@ -132,12 +132,7 @@ public final class NodeDirectory implements Closeable {
       long start = IdHash.of(fresh);
       int creatorsFormat = meta.bootCount() == 0 ? NEWEST_FORMAT : readMadeFor(disk, directory);
       NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start, creatorsFormat);
-      if (meta.bootCount() == 0) {
-        // First, because node.meta without this file marks a directory of version 0.1.0.
-        byte[] format = Integer.toString(NEWEST_FORMAT).getBytes(US_ASCII);
-        DurableFiles.write(disk, directory.resolve(MADE_FOR), format);
-      }
-      opened.replace(meta.started(start));
+      opened.storeStart(disk);
       return opened;
     } catch (IOException | RuntimeException e) {
       try {
@@ -146,6 +141,26 @@ public final class NodeDirectory implements Closeable {
         e.addSuppressed(atClosing);
       }
       throw e;
+    }
+  }
+
+  private void storeStart(Disk target) throws IOException {
+    try {
+      if (meta.bootCount() == 0) {
+        // First, because node.meta without this file marks a directory of version 0.1.0.
+        byte[] format = Integer.toString(NEWEST_FORMAT).getBytes(US_ASCII);
+        DurableFiles.write(target, directory.resolve(MADE_FOR), format);
+      }
+      replace(meta.started(start));
+    } catch (IOException failed) {
+      throw new IOException(
+          "The data directory "
+              + directory
+              + " cannot be written: "
+              + failed
+              + ". Free some space, or check the disk and the permissions, and start the node"
+              + " again.",
+          failed);
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.testkit.disk.CrashDisk;
@@ -57,7 +58,7 @@ class NodeDirectoryTest {
         try {
           boots = NodeDirectory.open(each, DIRECTORY, "c", 1, FRESH).bootCount();
         } catch (IOException e) {
-          assertEquals("cut", e.getMessage());
+          assertEquals("cut", Throwables.getRootCause(e).getMessage());
         }
         each.crash();
         left[0] = (seed + attempt * 7) % 20;
