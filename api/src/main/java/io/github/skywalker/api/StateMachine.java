@@ -181,7 +181,8 @@ public interface StateMachine {
   /**
    * Announces {@link #discardStoredState} on a full disk, while another call may still run. If that
    * call waits for disk space, make it throw, because only the deletion frees space. The node only
-   * logs the exception, so the deletion must work after it. Must not block. Thread: any.
+   * logs the exceptions of that call and of this one. It continues with the same machine, so the
+   * deletion must make it usable again. May be called repeatedly, and must not block. Thread: any.
    *
    * <p>A managed group gets new machines instead: see {@link CloseableMachine#beforeClose}.
    */

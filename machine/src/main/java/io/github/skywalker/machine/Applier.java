@@ -277,9 +277,20 @@ public final class Applier {
   /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
   public void announceDiscard() {
     isDiscarding = true;
-    inOrderOfOptions.stream()
-        .filter(StateMachine::storesOwnState)
-        .forEach(StateMachine::beforeDiscard);
+    for (StateMachine machine : inOrderOfOptions) {
+      try {
+        if (machine.storesOwnState()) {
+          machine.beforeDiscard();
+        }
+      } catch (RuntimeException | Error fault) {
+        MemoryAlarm.check(fault);
+        logger.error(
+            "Group {}: beforeDiscard of the machine {} has failed.",
+            group,
+            machine.getClass().getName(),
+            fault);
+      }
+    }
   }
 
   private void logEndedCall(@Nullable Throwable fault) {

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests in which order values, tasks and checkpoints reach the machines, with and without a
@@ -45,6 +47,11 @@ class ApplierTest {
 
   /** Whether the machine interrupts its thread. */
   private boolean interrupts;
+
+  private boolean storesOwnState;
+
+  /** Runs within each execution and load. */
+  private Runnable duringCall = () -> {};
 
   private final RunLoop loop =
       new RunLoop() {
@@ -83,6 +90,7 @@ class ApplierTest {
         @Override
         public void restore(long instance, Path directory) {
           events.add("load " + instance);
+          duringCall.run();
           interrupt();
         }
       };
@@ -143,8 +151,25 @@ class ApplierTest {
         }
 
         @Override
+        public boolean storesOwnState() {
+          return storesOwnState;
+        }
+
+        @Override
+        public void beforeDiscard() {
+          events.add("before discard");
+          throw new IllegalStateException("bug");
+        }
+
+        @Override
+        public void discardStoredState() {
+          events.add("discard");
+        }
+
+        @Override
         public Object execute(Execution execution) {
           events.add("execute " + execution.instance());
+          duringCall.run();
           interrupt();
           return "output " + execution.instance();
         }
@@ -272,6 +297,33 @@ class ApplierTest {
       lines.add("caller " + i + " EXECUTE output " + i);
     }
     return lines;
+  }
+
+  /** Rule H5. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void exceptionsAfterTheAnnouncementDoNotPreventADiscard(boolean loads) throws IOException {
+    storesOwnState = true;
+    duringCall =
+        () -> {
+          applier.stop();
+          applier.announceDiscard();
+          events.add("announced");
+          throw new IllegalStateException("the disk is full");
+        };
+    if (loads) {
+      applier.restore(1, 0, source, false);
+    } else {
+      decide(1);
+    }
+    run();
+    applier.discardState(true);
+
+    assertEquals(
+        loads
+            ? List.of("load 1", "before discard", "announced", "discard")
+            : List.of("execute 1", "before discard", "announced", "caller 1 lost", "discard"),
+        events);
   }
 
   /** Rule E5. */

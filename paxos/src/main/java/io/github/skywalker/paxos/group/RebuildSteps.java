@@ -107,8 +107,8 @@ final class RebuildSteps {
 
   void deleteState(LifeEffect.DeleteState effect) {
     Task task = new Task(effect.ticket());
-    if (effect.discardsMachines()) {
-      task.run(Runnable::run, task.ifAwaited(applier::announceDiscard));
+    if (effect.discardsMachines() && life.awaits(task.ticket)) {
+      applier.announceDiscard();
     }
     task.withMachines(
         applier::inOrder,
@@ -296,7 +296,7 @@ final class RebuildSteps {
     }
 
     /** The files of a replica that has ended may belong to a new one. */
-    Part ifAwaited(Part part) {
+    private Part ifAwaited(Part part) {
       return () -> {
         if (life.awaits(ticket)) {
           part.run();
