@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StagedCheckpoint {
 
-  /** Written bytes are synced before this many further bytes are written. */
+  /**
+   * A file is synced whenever it reaches a multiple of this size. A transfer resumes there, and one
+   * large sync at its end would delay the log on the same disk.
+   */
   static final long BYTES_BETWEEN_SYNCS = 4 << 20;
 
   private static final String RECEIVING = "receiving-";
@@ -330,10 +333,10 @@ public final class StagedCheckpoint {
       if (into.size() > offset) {
         into.truncate(offset);
       }
-      if (offset / BYTES_BETWEEN_SYNCS != (offset + bytes.length - 1) / BYTES_BETWEEN_SYNCS) {
+      into.write(ByteBuffer.wrap(bytes), offset);
+      if (offset / BYTES_BETWEEN_SYNCS != (offset + bytes.length) / BYTES_BETWEEN_SYNCS) {
         into.force();
       }
-      into.write(ByteBuffer.wrap(bytes), offset);
     }
   }
 

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Platform;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +111,42 @@ final class StagedCheckpointTest {
         again.write(
             2, again.offset(), Arrays.copyOfRange(large, (int) again.offset(), large.length)));
     assertTrue(again.seal());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {256 << 10, 300_000, 4 << 20, 5 << 20})
+  void aLargeFileIsSyncedDuringTheTransfer(int piece) throws IOException {
+    String name = "machine-1001/l";
+    AtomicLong synced = new AtomicLong();
+    checkpoints = GroupCheckpoints.open(recordingSyncs(name, synced), data, GROUP);
+    long step = StagedCheckpoint.BYTES_BETWEEN_SYNCS;
+    StagedCheckpoint staged = withManifest(manifest(new Item(name, 4 * step, 0)));
+
+    while (staged.offset() < 2 * step) {
+      assertTrue(staged.write(1, staged.offset(), new byte[piece]));
+      assertEquals(staged.offset() / step, synced.get() / step, "at " + staged.offset());
+    }
+  }
+
+  /** Returns a disk that records the size of one file at each of its syncs. */
+  private static Disk recordingSyncs(String name, AtomicLong synced) {
+    Disk real = new FileDisk();
+    return Reflection.newProxy(
+        Disk.class,
+        (disk, method, arguments) -> {
+          Object result = method.invoke(real, arguments);
+          if (!(result instanceof Disk.DiskFile file) || !((Path) arguments[0]).endsWith(name)) {
+            return result;
+          }
+          return Reflection.newProxy(
+              Disk.DiskFile.class,
+              (proxy, call, values) -> {
+                if (call.getName().equals("force")) {
+                  synced.set(file.size());
+                }
+                return call.invoke(file, values);
+              });
+        });
   }
 
   @Test
