@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.RemoteNode;
@@ -11,8 +12,10 @@ import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures how much a backup slows a loaded cluster down. The groups are backed up one after the
- * other, with pauses of ten seconds, so that other work on the computer affects both parts alike.
+ * Measures how much a backup slows a loaded cluster down. Compilations, compactions, digests and
+ * other work on the computer change the throughput more than a backup does, for many seconds at a
+ * time. So the backup alternates with pauses of equal length, and that work affects both alike.
  * {@code -Dmebibytes=1024} sets the size of the data.
  */
 @Tag("long")
@@ -39,13 +43,14 @@ class BackupLoadTest {
   private static final int MEBIBYTES = Integer.getInteger("mebibytes", 1024);
   private static final int CLIENTS = 32;
   private static final int FILLING_CLIENTS = 8;
-  private static final int ATTEMPTS = 5;
   private static final int MILLIS = 120_000;
-  private static final long PAUSE_SECONDS = 10;
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int WARM_UP_WRITES = 100_000;
 
   @TempDir Path directory;
 
   private final AtomicLong written = new AtomicLong();
+  private final CompletableFuture<Void> warm = new CompletableFuture<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile boolean stopped;
 
@@ -75,28 +80,22 @@ class BackupLoadTest {
           .forEach(CompletableFuture::join);
       List<CompletableFuture<Void>> load =
           run(CLIENTS, client -> write(client, servers.get(client % servers.size())));
-      measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS));
-      Part pauses = measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS));
-      Part backups = new Part(0, 0);
-      long bytes = 0;
-      for (int group = 0; group < cluster.plan().groups(); group++) {
-        BackupManifest[] content = new BackupManifest[1];
-        int each = group;
-        backups = backups.plus(measure(() -> content[0] = backup(servers.get(2), each)));
-        bytes += content[0].totalBytes();
-        pauses = pauses.plus(measure(() -> TimeUnit.SECONDS.sleep(PAUSE_SECONDS)));
-      }
+      CompletableFuture.anyOf(warm, CompletableFuture.allOf(load.toArray(CompletableFuture[]::new)))
+          .get();
+      Turns turns = new Turns();
+      long bytes = backup(servers.get(2), turns).totalBytes();
+      turns.pause();
       stopped = true;
       load.forEach(CompletableFuture::join);
-      double ratio = backups.perSecond() / pauses.perSecond();
+      double ratio = turns.copies.perSecond() / turns.pauses.perSecond();
       String figures =
           String.format(
-              "%d MiB in %d s; %.0f writes per second during the backups, %.0f in the pauses; ratio"
+              "%d MiB in %d s; %.0f writes per second during the backup, %.0f in the pauses; ratio"
                   + " %.2f",
               bytes >> 20,
-              TimeUnit.NANOSECONDS.toSeconds(backups.nanos()),
-              backups.perSecond(),
-              pauses.perSecond(),
+              TimeUnit.NANOSECONDS.toSeconds(turns.copies.nanos()),
+              turns.copies.perSecond(),
+              turns.pauses.perSecond(),
               ratio);
       System.out.println(figures);
       assertTrue(bytes >> 20 >= MEBIBYTES, figures);
@@ -104,15 +103,32 @@ class BackupLoadTest {
     }
   }
 
-  private interface Work {
-    void run() throws Exception;
-  }
+  /** Counts the writes during a backup, and during the pauses that interrupt it. */
+  private final class Turns {
+    Part copies = new Part(0, 0);
+    Part pauses = new Part(0, 0);
+    private long writesBefore = written.get();
+    private long began = System.nanoTime();
 
-  private Part measure(Work work) throws Exception {
-    long from = written.get();
-    long began = System.nanoTime();
-    work.run();
-    return new Part(written.get() - from, System.nanoTime() - began);
+    void pauseIfDue() {
+      if (System.nanoTime() - began >= TURN_NANOS) {
+        pause();
+      }
+    }
+
+    void pause() {
+      Part copy = endTurn();
+      copies = copies.plus(copy);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(copy.nanos()));
+      pauses = pauses.plus(endTurn());
+    }
+
+    private Part endTurn() {
+      Part turn = new Part(written.get() - writesBefore, System.nanoTime() - began);
+      writesBefore += turn.writes();
+      began += turn.nanos();
+      return turn;
+    }
   }
 
   private List<CompletableFuture<Void>> run(int clients, IntConsumer work) {
@@ -121,12 +137,12 @@ class BackupLoadTest {
         .toList();
   }
 
-  /** Backs up one group, at the default rate. */
-  private BackupManifest backup(InetSocketAddress server, int group) throws IOException {
+  /** Backs up all groups, at the default rate. */
+  private BackupManifest backup(InetSocketAddress server, Turns turns) throws IOException {
     try (RedisClient client = RedisClient.connect(server, MILLIS)) {
-      RemoteNode node = new RemoteNode(client);
-      node.groups().removeIf(each -> each != group);
-      return ClusterBackup.of(node).writeTo(directory.resolve("backup-" + group));
+      return ClusterBackup.of(new RemoteNode(client))
+          .onProgress(progress -> turns.pauseIfDue())
+          .writeTo(directory.resolve("backup"));
     }
   }
 
@@ -139,14 +155,15 @@ class BackupLoadTest {
     }
   }
 
-  /** Under concurrent large writes, a server can pause and then close its connections. */
+  /** After a pause under this load, a server closes its connections, and briefly new ones. */
   private static void store(InetSocketAddress server, String key, byte[] value) {
-    for (int attempt = 1; ; attempt++) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS);
+    while (true) {
       try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
         set(connection, key, value);
         return;
       } catch (IOException failed) {
-        if (attempt == ATTEMPTS) {
+        if (failed instanceof ConnectException || System.nanoTime() - deadline > 0) {
           throw new UncheckedIOException(failed);
         }
         System.out.println(key + " is written again after " + failed);
@@ -159,7 +176,9 @@ class BackupLoadTest {
       byte[] value = new byte[100];
       for (int i = 0; !stopped; i++) {
         set(connection, client + " " + i % 1000, value);
-        written.incrementAndGet();
+        if (written.incrementAndGet() == WARM_UP_WRITES) {
+          warm.complete(null);
+        }
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
