@@ -1,0 +1,39 @@
+package io.github.skywalker.api;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown by a machine that has proof that its own copy of the state is damaged, such as a wrong
+ * checksum. The replica then replaces its state with that of another replica. The exception may
+ * also be the cause of another one.
+ *
+ * <p>Do not throw it in doubt, or for a lack of memory, open files or permissions. After any other
+ * exception, the replica keeps its state.
+ */
+public final class DamagedStateException extends IllegalStateException {
+  private static final long serialVersionUID = 1L;
+
+  /** Creates an exception whose message names the damaged file, and the proof. */
+  public DamagedStateException(String message) {
+    super(message);
+  }
+
+  /** Creates an exception whose message names the damaged file, and whose cause is the proof. */
+  public DamagedStateException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** Returns whether the failure or one of its causes is a {@code DamagedStateException}. */
+  public static boolean isCauseOf(@Nullable Throwable failure) {
+    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+      if (cause instanceof DamagedStateException) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
