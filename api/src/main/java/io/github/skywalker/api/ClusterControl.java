@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -313,6 +314,38 @@ public interface ClusterControl {
    */
   default CompletableFuture<ControlResult> skipCommand(
       int group, long instance, int command, Set<Integer> down) {
+    return unsupported();
+  }
+
+  /**
+   * Describes the difference between the states of a group.
+   *
+   * @param group the id of a group of which this node has a full replica
+   * @return empty if the group has no dispute. Fails with {@link Status#INVALID_NODE} if this node
+   *     has no such replica.
+   */
+  default CompletableFuture<Optional<Dispute>> dispute(int group) {
+    return unsupported();
+  }
+
+  /**
+   * Names the replica whose state is right, and so ends a {@link Dispute}. The replicas with the
+   * same digest keep their states. All others <b>lose theirs</b>, and fetch the right one; a node
+   * that is down does so when it returns. So do the running replicas that wait at a command which
+   * the named one has executed, also without a dispute.
+   *
+   * <p>The call can be repeated. If the named node is lost before its state was copied, name
+   * another one.
+   *
+   * @param group the id of a group of which this node has a full replica
+   * @param nodeId the node with the right state
+   * @return {@link Status#OK} when the decision is stored; the transfers follow. {@link
+   *     Status#CONFLICT} if there is nothing to decide, or the machines of the named replica have
+   *     stopped. {@link Status#UNAVAILABLE} if that replica does not answer, or a node with version
+   *     0.5.0 would have to replace its state. {@link Status#INVALID_NODE} if the named node is no
+   *     full member.
+   */
+  default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();
   }
 

@@ -33,6 +33,8 @@ import java.util.SortedMap;
  * @param state the state of the replica
  * @param needsRestart whether the replica serves again only after a restart of the node. A managed
  *     cluster can also replace it.
+ * @param dispute describes the {@link Dispute} of the group, if the digests of its replicas have
+ *     differed and no operator has decided yet
  */
 public record GroupReport(
     int group,
@@ -55,7 +57,56 @@ public record GroupReport(
     Optional<String> blocked,
     String libraryVersion,
     State state,
-    boolean needsRestart) {
+    boolean needsRestart,
+    Optional<String> dispute) {
+
+  /** Creates a report without a dispute. */
+  public GroupReport(
+      int group,
+      int nodeId,
+      Phase phase,
+      Membership membership,
+      Optional<Master> master,
+      boolean isMaster,
+      String promised,
+      long chosenUpTo,
+      long appliedUpTo,
+      int openInstances,
+      int pendingProposals,
+      long pendingBytes,
+      SortedMap<Integer, Long> peers,
+      long checkpointInstance,
+      long logInstances,
+      Optional<Fetching> fetching,
+      Optional<String> haltReason,
+      Optional<String> blocked,
+      String libraryVersion,
+      State state,
+      boolean needsRestart) {
+    this(
+        group,
+        nodeId,
+        phase,
+        membership,
+        master,
+        isMaster,
+        promised,
+        chosenUpTo,
+        appliedUpTo,
+        openInstances,
+        pendingProposals,
+        pendingBytes,
+        peers,
+        checkpointInstance,
+        logInstances,
+        fetching,
+        haltReason,
+        blocked,
+        libraryVersion,
+        state,
+        needsRestart,
+        Optional.empty());
+  }
 
   /** Creates a report whose state follows from its phase. */
   public GroupReport(
@@ -165,8 +216,8 @@ public record GroupReport(
     SERVING,
 
     /**
-     * A machine has thrown at a {@linkplain ClusterControl#failedCommand command} that no other
-     * replica is known to have executed. The replica votes, and refuses requests.
+     * A machine has thrown at a {@linkplain ClusterControl#failedCommand command}. The replica
+     * votes, and refuses requests. A managed one tries again with new machines.
      */
     WAITING,
 
@@ -179,7 +230,13 @@ public record GroupReport(
     PAUSED,
 
     /** The replica takes no part in its group until the node is restarted. */
-    ENDED
+    ENDED,
+
+    /**
+     * The digest of the replica differs from that of a majority: see {@link Dispute}. It votes and
+     * executes commands, and refuses requests.
+     */
+    DISPUTED
   }
 
   /** The phase of a node's proposer in a group. */
@@ -214,8 +271,8 @@ public record GroupReport(
      */
     LEARNING,
     /**
-     * The replica refuses all requests. Its {@link State} is {@code WAITING}, {@code REBUILDING} or
-     * {@code ENDED}.
+     * The replica refuses all requests. Its {@link State} is {@code WAITING}, {@code REBUILDING},
+     * {@code DISPUTED} or {@code ENDED}.
      */
     HALTED
   }

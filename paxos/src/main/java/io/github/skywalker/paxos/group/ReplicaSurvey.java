@@ -109,7 +109,8 @@ public final class ReplicaSurvey {
         answer.getAppliedUpTo(),
         answer.getChosenUpTo(),
         answer.getFailedAt(),
-        answer.getMayDelete());
+        answer.getMayDelete(),
+        answer.getInDispute());
   }
 
   /**
@@ -203,7 +204,8 @@ public final class ReplicaSurvey {
     state
         .setChosenUpTo(chosenUpTo)
         .setSkips(ByteString.copyFrom(applier.skips().encode()))
-        .setMayDelete(present.mayDelete());
+        .setMayDelete(present.mayDelete())
+        .setInDispute(present.isInDispute());
 
     MachineFailure failure = present.failure();
     if (failure != null) {

@@ -46,6 +46,11 @@ public record LifeView(
     return state == State.SERVING || state == State.OPENING;
   }
 
+  /** Returns whether this state may be the only right one, because digests have differed. */
+  public boolean isInDispute() {
+    return state == State.DISPUTED;
+  }
+
   public boolean isWaiting() {
     return state == State.WAITING;
   }

@@ -28,9 +28,15 @@ public record Survey(SortedMap<Integer, Answer> answers) {
    *
    * @param failedAt the instance at which a machine has failed; 0 if none has
    * @param mayDelete whether the replica is about to delete its state. Rule H5.
+   * @param isInDispute whether the replica knows of different digests. Rule H8.
    */
   public record Answer(
-      Machines machines, long appliedUpTo, long chosenUpTo, long failedAt, boolean mayDelete) {
+      Machines machines,
+      long appliedUpTo,
+      long chosenUpTo,
+      long failedAt,
+      boolean mayDelete,
+      boolean isInDispute) {
 
     /** Returns whether the replica has executed an instance. */
     public boolean hasExecuted(long instance) {

@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Test;
 final class LifeTest {
 
   private static final long CHOSEN = 10;
-  private static final Answer HEALTHY = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false);
-  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false);
+  private static final Answer HEALTHY =
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false, false);
   private static final Answer FAILED =
-      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false);
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false);
   private static final LifeEvent THROWS =
       new LifeEvent.MachineFailed(new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()));
   private static final LifeEvent DAMAGE =
@@ -217,8 +218,8 @@ final class LifeTest {
   @Test
   void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
     start(Origin.PROGRAM);
-    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true);
-    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true, false);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false, false);
     for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
       expect(NO_ROOM, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());
