@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +106,14 @@ public final class ManagedCluster implements AutoCloseable {
 
   public Path dataDirectory(int place) {
     return directory.resolve("node-" + place + "-" + disks.getOrDefault(place, 0));
+  }
+
+  /** Sets the time of day of all places. Call it before their nodes start. */
+  public void setClocks(Instant now) {
+    for (int place = 0; place < addresses.size(); place++) {
+      worlds.computeIfAbsent(place, none -> new HookedWorld()).wallAheadMillis =
+          now.toEpochMilli() - bed.clock().wallMillis();
+    }
   }
 
   /** Starts a node in one of three zones, and does not wait until it has joined. */

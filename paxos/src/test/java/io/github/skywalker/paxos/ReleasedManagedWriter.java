@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.ReleasedNodes.TYPE;
+import static io.github.skywalker.paxos.ReleasedNodes.await;
 import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 
 import io.github.skywalker.api.Catalog;
@@ -20,9 +21,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -168,16 +166,6 @@ final class ReleasedManagedWriter {
     ProposeResult result = proposal.join();
     if (result.status() != Status.OK) {
       throw new IllegalStateException(result.toString());
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new IllegalStateException("The condition has not come about within a minute");
-      }
-      LockSupport.parkNanos(20_000_000);
     }
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
@@ -22,13 +23,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
  * The options and the machine of managed nodes that run with a release or with this build. It uses
  * only the public API of the last release.
  */
-final class ReleasedNodes {
+public final class ReleasedNodes {
 
   static final String TYPE = "history";
 
@@ -41,7 +45,7 @@ final class ReleasedNodes {
   private ReleasedNodes() {}
 
   /** The values of one replica, in the order of their execution. The output is their number. */
-  static final class History implements QueryMachine, StreamCheckpoint {
+  static class History implements QueryMachine, StreamCheckpoint {
     private final List<String> values = Collections.synchronizedList(new ArrayList<>());
 
     /** Thread: any. */
@@ -79,6 +83,17 @@ final class ReleasedNodes {
     }
   }
 
+  /** Waits for a condition. The helpers of the tests are not in the jar of a release. */
+  public static void await(BooleanSupplier condition) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("The condition has not come about within a minute");
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
   static byte[] bytes(String text) {
     return text.getBytes(UTF_8);
   }
@@ -99,6 +114,24 @@ final class ReleasedNodes {
    */
   static NodeOptions options(
       List<String> addresses, int place, Path data, Map<Integer, History> histories) {
+    GroupType type =
+        group -> {
+          History history = new History();
+          histories.put(group.id(), history);
+          group
+              .machine(history)
+              .maxValueBytes(64 << 10)
+              .maxProposalBytes(32 << 10)
+              .maxElectionDelay(Duration.ofMillis(100))
+              .checkpointInstances(200)
+              .keptInstances(0);
+        };
+    return options(addresses, place, data, TYPE, type);
+  }
+
+  /** Returns the options of a node with another type of groups. */
+  public static NodeOptions options(
+      List<String> addresses, int place, Path data, String name, GroupType type) {
     ManagedOptions managed =
         ManagedOptions.builder()
             .address(addresses.get(place))
@@ -107,19 +140,7 @@ final class ReleasedNodes {
             .foundingDelay(Duration.ofMillis(300))
             .maxClients(8)
             .maxClientValueBytes(32 << 10)
-            .groupType(
-                TYPE,
-                group -> {
-                  History history = new History();
-                  histories.put(group.id(), history);
-                  group
-                      .machine(history)
-                      .maxValueBytes(64 << 10)
-                      .maxProposalBytes(32 << 10)
-                      .maxElectionDelay(Duration.ofMillis(100))
-                      .checkpointInstances(200)
-                      .keptInstances(0);
-                })
+            .groupType(name, type)
             .build();
     return NodeOptions.builder()
         .managed(managed)

@@ -98,7 +98,7 @@ final class ReleasedSitesWriter {
     get(catalog.createGroup(TARGET, TYPE, 1));
     int east = sites.node(EAST).self().nodeId();
     int west = sites.node(WEST).self().nodeId();
-    await(() -> catalog.layout().group(TARGET).isPresent());
+    await(() -> catalog.layout().group(TARGET).filter(group -> group.master() != 0).isPresent());
     if (catalog.layout().group(TARGET).orElseThrow().hasMember(east)) {
       get(catalog.moveReplica(TARGET, east, west));
     }
