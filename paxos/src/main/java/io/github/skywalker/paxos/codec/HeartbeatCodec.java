@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.LinkReport;
 import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.peers.VersionReport;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
@@ -62,6 +63,7 @@ public final class HeartbeatCodec {
               .setFounders(mark.founders())
               .setFastFailover(mark.fastFailover())
               .setMachinesStopped(mark.machinesStopped())
+              .setFault(fault(mark.condition()))
               .addAllVersions(write(mark.versions()))
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
@@ -206,6 +208,7 @@ public final class HeartbeatCodec {
                   ? VersionReport.NONE
                   : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
               mark.getMachinesStopped(),
+              condition(mark),
               mark.getStoredUpTo()));
     }
     return new Heartbeats.Heartbeat(
@@ -255,6 +258,25 @@ public final class HeartbeatCodec {
       reached.put(mark.getMachine(), mark.getReached());
     }
     return new VersionReport(MachineVersions.of(supported), MachineVersions.of(reached));
+  }
+
+  private static GroupMark.Fault fault(StateCondition condition) {
+    return switch (condition) {
+      case WAITING -> GroupMark.Fault.WAITING;
+      case DISPUTED -> GroupMark.Fault.DISPUTED;
+      case FAULTY -> GroupMark.Fault.FAULTY;
+      case INTACT, STOPPED, UNKNOWN, NONE -> GroupMark.Fault.NO_FAULT;
+    };
+  }
+
+  private static StateCondition condition(GroupMark mark) {
+    return switch (mark.getFault()) {
+      case WAITING -> StateCondition.WAITING;
+      case DISPUTED -> StateCondition.DISPUTED;
+      case FAULTY -> StateCondition.FAULTY;
+      case UNRECOGNIZED -> StateCondition.UNKNOWN;
+      case NO_FAULT -> mark.getMachinesStopped() ? StateCondition.STOPPED : StateCondition.INTACT;
+    };
   }
 
   private static Hosting hosting(GroupMark mark) {

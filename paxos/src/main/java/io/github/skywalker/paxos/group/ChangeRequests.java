@@ -38,6 +38,11 @@ final class ChangeRequests implements ReconfigurableGroup {
   /** The number of changes that may wait for an answer. Only one takes effect in each epoch. */
   static final int MAX_PENDING_CHANGES = 1_000;
 
+  /** See {@link GroupCopies#checkOf}. */
+  interface StateCheck {
+    Supplier<Optional<String>> of(long version, List<MembershipChange> changes);
+  }
+
   private final int node;
   private final int boot;
   private final GroupOptions options;
@@ -47,6 +52,7 @@ final class ChangeRequests implements ReconfigurableGroup {
   private final Consumer<Event> step;
   private final Supplier<GroupView> view;
   private final IntFunction<Optional<String>> whyTooOld;
+  private final StateCheck states;
   private final AtomicInteger pending = new AtomicInteger();
   private final List<CompletableFuture<Void>> pauses = new ArrayList<>();
 
@@ -67,6 +73,7 @@ final class ChangeRequests implements ReconfigurableGroup {
       int boot,
       Supplier<GroupView> view,
       IntFunction<Optional<String>> whyTooOld,
+      StateCheck states,
       Consumer<Event> step) {
     this.node = context.node();
     this.boot = boot;
@@ -76,6 +83,7 @@ final class ChangeRequests implements ReconfigurableGroup {
     this.clock = context.clock();
     this.view = view;
     this.whyTooOld = whyTooOld;
+    this.states = states;
     this.step = step;
     this.lastNumber = (long) boot << 40;
   }
@@ -128,42 +136,52 @@ final class ChangeRequests implements ReconfigurableGroup {
               MAX_PENDING_CHANGES + " other membership changes wait in group " + options.id()));
     }
     long patience = Math.min(CATCH_UP_NANOS, options.proposeTimeout().toNanos());
-    return requestUntil(expected, copied, force, clock.nanos() + patience)
+
+    Supplier<Optional<String>> obstacle = force ? Optional::empty : states.of(expected, copied);
+    return requestUntil(
+            done -> request(expected, copied, force, obstacle, done), clock.nanos() + patience)
         .whenComplete((result, fault) -> pending.decrementAndGet());
   }
 
   private CompletableFuture<ProposeResult> requestUntil(
-      long expected, List<MembershipChange> changes, boolean force, long until) {
-    return requestOnce(expected, changes, force)
-        .thenCompose(
-            result -> {
-              long next = clock.nanos() + options.retryPeriod().toNanos();
-              if (result.status() != Status.NOT_CAUGHT_UP || next - until > 0) {
-                return CompletableFuture.completedFuture(result);
-              }
-              return pauseUntil(next)
-                  .thenCompose(nothing -> requestUntil(expected, changes, force, until));
-            });
+      Consumer<ProposeCallback> request, long until) {
+    CompletableFuture<ProposeResult> answer = new CompletableFuture<>();
+    request.accept(answer::complete);
+    return answer.thenCompose(
+        result -> {
+          long next = clock.nanos() + options.retryPeriod().toNanos();
+          if (result.status() != Status.NOT_CAUGHT_UP || next - until > 0) {
+            return CompletableFuture.completedFuture(result);
+          }
+          return pauseUntil(next).thenCompose(nothing -> requestUntil(request, until));
+        });
   }
 
-  private CompletableFuture<ProposeResult> requestOnce(
-      long expected, List<MembershipChange> changes, boolean force) {
-    CompletableFuture<ProposeResult> future = new CompletableFuture<>();
-    request(expected, changes, force, future::complete);
-    return future;
-  }
-
-  /** Requests a change once. Thread: any. */
+  /** Requests a change once. The caller has checked the states that remain. Thread: any. */
   void request(
       long expected, List<MembershipChange> changes, boolean force, ProposeCallback callback) {
+    request(expected, changes, force, Optional::empty, callback);
+  }
+
+  private void request(
+      long expected,
+      List<MembershipChange> changes,
+      boolean force,
+      Supplier<Optional<String>> obstacle,
+      ProposeCallback callback) {
     long deadline = clock.nanos() + options.proposeTimeout().toNanos();
     loop.execute(
         () -> {
-          Optional<String> tooOld =
-              changes.stream().map(this::refusal).flatMap(Optional::stream).findFirst();
-          if (tooOld.isPresent()) {
+          Optional<ProposeResult> refused =
+              changes.stream()
+                  .map(this::refusal)
+                  .flatMap(Optional::stream)
+                  .findFirst()
+                  .map(why -> ProposeResult.of(Status.CONFLICT, why))
+                  .or(() -> obstacle.get().map(why -> ProposeResult.of(Status.NOT_CAUGHT_UP, why)));
+          if (refused.isPresent()) {
             Executor executor = callback instanceof LibraryCallback ? loop : callbacks;
-            executor.execute(() -> callback.done(ProposeResult.of(Status.CONFLICT, tooOld.get())));
+            executor.execute(() -> callback.done(refused.get()));
             return;
           }
           Value.Change change = new Value.Change(expected, node, boot, ++lastNumber, changes);

@@ -73,6 +73,7 @@ public final class Group {
   private final GroupShutdown shutdown;
   private final LifeLoop life;
   private final ReplicaSurvey survey;
+  private final GroupCopies copies;
   private final @Nullable RebuildSteps rebuild;
   private final LifeEffects effects;
   private final OutcomeHandler outcomes;
@@ -141,9 +142,15 @@ public final class Group {
             applier,
             () -> resources.loops().ofQueries(id),
             this::step);
+    this.copies = new GroupCopies(context, services, this);
     this.changes =
         new ChangeRequests(
-            context, resources.storage().boot(), this::view, versions::whyTooOld, this::step);
+            context,
+            resources.storage().boot(),
+            this::view,
+            versions::whyTooOld,
+            copies::checkOf,
+            this::step);
     this.watch = new ApplicationWatch(context, this);
     this.checkpointing = kept == null ? null : createCheckpointing(kept, replica);
     CheckpointScheduler checkpoints = checkpointing == null ? null : checkpointing.checkpoints();
@@ -203,6 +210,9 @@ public final class Group {
 
   private void carryOut(LifeEffect effect) {
     effect.to(effects);
+    if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
+      announce(); // Rule I1.
+    }
   }
 
   private GroupVersions createVersions() {
@@ -365,6 +375,10 @@ public final class Group {
 
   public ReplicaSurvey survey() {
     return survey;
+  }
+
+  public GroupCopies copies() {
+    return copies;
   }
 
   /** The members, by their roles. */

@@ -82,6 +82,7 @@ public record NodeServices(
       CheckpointTransport checkpoints,
       StateComparison comparison,
       PeerVersions versions,
+      PeerCopies copies,
       WitnessRetention witnessLog) {}
 
   /**

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Lease;
+import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -62,6 +63,11 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** The state of the replica as a whole. */
   public LifeView life() {
     return group.life().view();
+  }
+
+  /** See {@link GroupCopies#own}. */
+  public Copy copy() {
+    return group.copies().own();
   }
 
   /** The members, by their roles. */

@@ -17,6 +17,7 @@ import io.github.skywalker.proto.CheckpointWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -65,9 +66,16 @@ public final class ReplicaSurvey {
 
   /** Asks the members and followers, and passes on their answers by node id. */
   void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(this::runningReplicas, then);
+  }
+
+  /** Asks some nodes, and passes on their answers by node id. */
+  void ask(
+      Supplier<? extends Collection<Integer>> nodes,
+      Consumer<SortedMap<Integer, MachinesTold>> then) {
     long pause = Math.min(context.options().retryPeriod().toNanos(), PATIENCE_NANOS);
     inquiries.ask(
-        this::runningReplicas,
+        nodes,
         (node, id) ->
             send(
                 node, Envelope.newBuilder().setMachinesAsked(MachinesAsked.newBuilder().setId(id))),

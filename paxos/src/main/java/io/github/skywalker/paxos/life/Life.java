@@ -508,7 +508,8 @@ public final class Life {
       claim = null;
       List<Integer> others =
           offer.fullMembers().stream().filter(node -> node != setup.node()).toList();
-      if (others.isEmpty() || !survey.allKeep(now.heldUpTo(), others)) {
+      Copy own = new Copy(setup.node(), true, Copy.conditionOf(view));
+      if (others.isEmpty() || !survey.allKeep(own, now.heldUpTo(), others)) {
         return false;
       }
       repair(

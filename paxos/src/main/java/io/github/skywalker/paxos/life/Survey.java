@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.life;
 
+import io.github.skywalker.paxos.peers.StateCondition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +76,20 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     return fullMembers.stream().filter(node -> node == self || failed.contains(node)).count();
   }
 
-  /** Returns whether each of some nodes holds the state of an instance, and will keep it. */
-  boolean allKeep(long instance, Collection<Integer> nodes) {
-    return nodes(answer -> answer.holds(instance) && !answer.mayDelete).containsAll(nodes);
+  /**
+   * Returns whether a replica may delete its state, because all others keep that of an instance.
+   */
+  boolean allKeep(Copy own, long instance, Collection<Integer> others) {
+    List<Copy> remaining = others.stream().map(this::copyOn).toList();
+    return new Remainder(List.of(own), remaining, instance)
+        .obstacle(Remainder.Step.MAKE_ROOM)
+        .isEmpty();
+  }
+
+  private Copy copyOn(int node) {
+    Answer answer = answers.get(node);
+    return answer == null
+        ? new Copy(node, false, StateCondition.UNKNOWN)
+        : Copy.of(node, true, answer);
   }
 }

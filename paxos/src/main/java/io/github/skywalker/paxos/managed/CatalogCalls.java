@@ -246,7 +246,9 @@ final class CatalogCalls implements Catalog {
           ManualMove.refusal(group, "it has no majority. Start its members, or recover it"));
     }
     CatalogMove change = CatalogMove.newBuilder().setFrom(move.getFrom()).setTo(to).build();
-    if (view.catalog().allows(group, change, member -> true) && !view.allows(group, change)) {
+    if (view.catalog().allows(group, change, member -> true)
+        && !view.catalog()
+            .allows(group, change, member -> view.copy(member, group.getId()).votes())) {
       throw new NodeException(
           Status.UNAVAILABLE,
           ManualMove.refusal(
@@ -255,6 +257,10 @@ final class CatalogCalls implements Catalog {
                   + to
                   + " is a witness, and fewer than two full replicas would work. Start its"
                   + " members"));
+    }
+    Optional<String> obstacle = view.obstacle(group, change);
+    if (obstacle.isPresent() && view.catalog().allows(group, change, member -> true)) {
+      throw new NodeException(Status.UNAVAILABLE, ManualMove.refusal(group, obstacle.get()));
     }
   }
 

@@ -583,6 +583,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   public List<Health.Problem> warnings() {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
     SortedMap<Integer, String> steps = tasks.slow();
+    steps.putAll(planner.warnings());
     steps.putAll(tasks.failures());
     steps.forEach(
         (key, why) ->

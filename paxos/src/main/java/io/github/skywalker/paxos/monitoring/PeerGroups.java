@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.monitoring;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.peers.VersionReport;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ public final class PeerGroups {
       boolean fastFailover,
       VersionReport versions,
       boolean machinesStopped,
+      StateCondition condition,
       long storedUpTo,
       ReportedProgress history) {}
 
@@ -189,6 +191,7 @@ public final class PeerGroups {
             mark.fastFailover(),
             mark.versions(),
             mark.machinesStopped(),
+            mark.condition(),
             mark.storedUpTo(),
             (before == null ? ReportedProgress.none(now) : before.history)
                 .with(mark.chosenUpTo(), now, leaseNanos)));

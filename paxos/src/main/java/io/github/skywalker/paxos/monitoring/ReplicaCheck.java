@@ -8,14 +8,16 @@ import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,10 +142,6 @@ public final class ReplicaCheck {
     return !group.isWitness() || peer.chosenUpTo() >= group.deletedUpTo();
   }
 
-  private static boolean hasRunningMachines(ReadOnlyGroup group) {
-    return !group.life().isStopped() && !group.hangs();
-  }
-
   /** Whether one node is a member of a group, and the other one a member or a follower. */
   private boolean joins(ReadOnlyGroup group, int member, int other) {
     return group.membership().contains(member)
@@ -219,15 +217,11 @@ public final class ReplicaCheck {
       if (!view.membership().contains(self) || view.participation() == Participation.ENDED) {
         continue;
       }
-      MemberRoles roles = group.roles();
+
       long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
-      String obstacle = withoutMajority(group, needed, now);
-      isLearning |= obstacle != null && withoutMajority(group, 0, now) == null;
-      if (obstacle == null && roles.isFull(self) && roles.hasWitness()) {
-        List<Integer> others = successors(group, now);
-        obstacle = withoutState(group, others, needed);
-        isLearning |= obstacle != null && !others.isEmpty();
-      }
+      String obstacle = whyNotStopped(group, needed, now);
+      isLearning |= obstacle != null && whyNotStopped(group, 0, now) == null;
+
       add(found, obstacle, group.id());
     }
     if (!isLearning || now - deadline >= 0) {
@@ -238,45 +232,13 @@ public final class ReplicaCheck {
         .thenComposeAsync(same -> checkStop(same, deadline, loop), later);
   }
 
-  /**
-   * Returns the other full members that could continue a group. If the machines of this node have
-   * stopped, theirs may have too, so that all can be restarted in turn.
-   */
-  private List<Integer> successors(ReadOnlyGroup group, long now) {
-    return group.roles().fullExcept(self).stream()
-        .filter(node -> whyNotCounted(group, node, 0, now) == null)
-        .filter(node -> works(group, node, now) || !hasRunningMachines(group))
-        .toList();
-  }
-
-  /**
-   * Returns why a group with a witness needs the state of this node; null if it does not. The
-   * witness may have deleted any value that this node has (Rule W3), so another full member must
-   * have learned them all.
-   */
-  private @Nullable String withoutState(ReadOnlyGroup group, List<Integer> others, long needed) {
-    if (others.isEmpty()) {
-      return "node "
-          + self
-          + " is the last full member that works and has caught up, and a witness cannot lead";
-    }
-    if (others.stream().anyMatch(node -> hasLearned(group, node, needed))) {
-      return null;
-    }
-    return "the other full members "
-        + others
-        + " lack values of node "
-        + self
-        + ", and a witness may have deleted these. Wait until one has caught up";
-  }
-
   private boolean hasLearned(ReadOnlyGroup group, int node, long instance) {
     PeerGroups.Hosted hosted = peers.find(node, group.id());
     long reported = hosted == null ? 0 : hosted.chosenUpTo();
     return Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= instance;
   }
 
-  private @Nullable String withoutMajority(ReadOnlyGroup group, long needed, long now) {
+  private @Nullable String whyNotStopped(ReadOnlyGroup group, long needed, long now) {
     Membership membership = group.membership();
     List<String> missing = new ArrayList<>();
     List<Integer> voters = new ArrayList<>();
@@ -291,26 +253,51 @@ public final class ReplicaCheck {
     }
     int all = membership.members().size();
     Set<Links.Link> cut = links.get().cut();
-    long left = 0;
-    for (int master : voters) {
-      left =
-          Math.max(
-              left,
-              voters.stream().filter(node -> !cut.contains(Links.Link.of(master, node))).count());
-    }
+    List<Integer> left =
+        voters.stream()
+            .map(
+                master ->
+                    voters.stream()
+                        .filter(node -> !cut.contains(Links.Link.of(master, node)))
+                        .toList())
+            .max(Comparator.comparingInt(List::size))
+            .orElse(List.of());
     cut.stream()
         .filter(link -> voters.contains(link.low()) && voters.contains(link.high()))
         .forEach(link -> missing.add(describe(link)));
-    return left >= membership.majority()
-        ? null
-        : "without node "
-            + self
-            + ", only "
-            + left
-            + " of "
-            + all
-            + " members would vote"
-            + (missing.isEmpty() ? "" : ": " + String.join("; ", missing));
+    Remainder remainder =
+        new Remainder(
+            List.of(group.copy()),
+            membership.members().stream()
+                .map(Member::nodeId)
+                .filter(node -> node != self)
+                .map(node -> afterStop(group, node, left.contains(node)))
+                .toList(),
+            0);
+    Remainder.Reason reason = remainder.obstacle(Remainder.Step.STOP).orElse(null);
+    if (reason == Remainder.Reason.LAST_STATE) {
+      return "node "
+          + self
+          + " is the last full member that can serve: "
+          + remainder.explain(reason);
+    } else if (reason != Remainder.Reason.NO_MAJORITY) {
+      return reason == null
+          ? null
+          : "node " + self + " is needed, because " + remainder.explain(reason);
+    }
+    return "without node "
+        + self
+        + ", only "
+        + left.size()
+        + " of "
+        + all
+        + " members would vote"
+        + (missing.isEmpty() ? "" : ": " + String.join("; ", missing));
+  }
+
+  private Copy afterStop(ReadOnlyGroup group, int node, boolean votes) {
+    Copy heard = new HeardCopies(peers, grants, clock).find(node, group.id());
+    return new Copy(node, votes, heard.condition());
   }
 
   /** Returns why a group cannot rely on the vote of a peer; null if it can. */

@@ -61,6 +61,7 @@ public final class Heartbeats {
       boolean fastFailover,
       VersionReport versions,
       boolean machinesStopped,
+      StateCondition condition,
       long storedUpTo) {
 
     /** Creates the state of a group whose machines run and have no versions. */
@@ -82,6 +83,7 @@ public final class Heartbeats {
           fastFailover,
           VersionReport.NONE,
           false,
+          StateCondition.INTACT,
           0);
     }
 

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -354,6 +355,11 @@ public final class GroupRegistry {
               + " may still need the vote of node "
               + options.self().nodeId()
               + " for its own removal. Try again when the group has chosen another value");
+    }
+    Optional<String> obstacle = found.copies().whyNotDeleted();
+    if (obstacle.isPresent()) {
+      return failed(
+          Status.NOT_CAUGHT_UP, "Group " + group + " is not removed, because " + obstacle.get());
     }
     if (!forget(found)) {
       return failed(Status.INVALID_NODE, notOpen(group));

@@ -226,6 +226,7 @@ final class HeartbeatLoop {
               group.readOnly().hasFastFailover(),
               group.versions().report(),
               group.life().view().stopReason() != null || group.readOnly().hangs(),
+              group.copies().own().condition(),
               group.storedUpTo()));
       busy.add(group);
       raiser.changed(group);

@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.masters.TieBreaker;
+import io.github.skywalker.paxos.monitoring.HeardCopies;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
@@ -134,6 +135,7 @@ public final class NodeGroups {
         peers.comparison,
         new HeardVersions(
             peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
+        new HeardCopies(peers.hosted, peers.grants, resources.clock()),
         witnessLog);
   }
 

@@ -6,14 +6,18 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.WitnessRetention;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,13 +88,26 @@ final class WitnessLog implements WitnessRetention {
       PeerGroups.Hosted hosted = peers.find(node, group);
       long stored = hosted == null ? 0 : hosted.storedUpTo();
       onAll = Math.min(onAll, stored);
-      if (hosted != null && hosted.participation() == Participation.VOTES && isUp(node)) {
+      if (hosted != null
+          && hosted.participation() == Participation.VOTES
+          && isUp(node)
+          && replacesLog(node, hosted)) {
         onOne = Math.max(onOne, stored);
       }
     }
     // While there is room, one more value stays: a member compares its last one before it learns
     // (Rule V1).
     return Math.max(onAll - 1, Math.min(onOne, store.lastInTheWay(group)));
+  }
+
+  /** A member that is being rebuilt may have its values only in a faulty state. Rule I3. */
+  private boolean replacesLog(int node, PeerGroups.Hosted member) {
+    return new Remainder(
+            List.of(new Copy(self, true, StateCondition.NONE)),
+            List.of(new Copy(node, true, member.condition())),
+            0)
+        .obstacle(Remainder.Step.DELETE)
+        .isEmpty();
   }
 
   private boolean isUp(int node) {

@@ -30,6 +30,7 @@ class ChangeRequestsTest {
                 boot,
                 null,
                 node -> Optional.empty(),
+                (version, changes) -> Optional::empty,
                 events::add)
             .changeMembership(0, List.of(new MembershipChange.Remove(3)), false);
     loop.runAll();

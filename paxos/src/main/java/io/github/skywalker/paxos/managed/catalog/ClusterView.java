@@ -7,11 +7,15 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.Remainder;
+import io.github.skywalker.paxos.monitoring.HeardCopies;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
@@ -20,6 +24,7 @@ import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +36,7 @@ public final class ClusterView {
   private final HostedGroups groups;
   private final PeerGroups peers;
   private final Grants grants;
+  private final HeardCopies heard;
   private final Clock clock;
   private final NodeDirectory directory;
 
@@ -46,6 +52,7 @@ public final class ClusterView {
     this.peers = peers;
     this.grants = grants;
     this.clock = resources.clock();
+    this.heard = new HeardCopies(peers, grants, clock);
     this.directory = resources.storage().directory();
   }
 
@@ -88,9 +95,37 @@ public final class ClusterView {
     return MemberRoles.of(membership, this::isWitness);
   }
 
-  /** Whether a move leaves enough full replicas that vote now. Rule W7. */
+  /** Whether a move leaves enough full replicas that vote now, and enough states. Rule W7. */
   public boolean allows(CatalogGroup group, CatalogMove move) {
-    return catalog().allows(group, move, node -> replica(node, group.getId()).isVoting());
+    return catalog().allows(group, move, node -> replica(node, group.getId()).isVoting())
+        && obstacle(group, move).isEmpty();
+  }
+
+  /** Explains why a group needs the replicas that a move takes away; empty if it does not. */
+  public Optional<String> obstacle(CatalogGroup group, CatalogMove move) {
+    List<Copy> targets =
+        Members.addedBy(move).stream().map(node -> copy(node, group.getId())).toList();
+    Remainder remainder = Remainder.ofPlan(copies(group), Members.removedBy(move), targets);
+    return remainder.obstacle(stepOf(move)).map(remainder::explain);
+  }
+
+  /** A witness does not replace the state of a full member. */
+  public Remainder.Step stepOf(CatalogMove move) {
+    return move.getTo() == 0 || isWitness(move.getTo())
+        ? Remainder.Step.SHRINK
+        : Remainder.Step.MOVE;
+  }
+
+  /** Returns the votes and states of the members of a group. */
+  public List<Copy> copies(CatalogGroup group) {
+    return group.getMembersList().stream().map(node -> copy(node, group.getId())).toList();
+  }
+
+  /** Returns the vote and the state of a group on a node, which need not be a member. */
+  public Copy copy(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    Copy copy = own == null ? heard.find(node, group) : own.copies().own();
+    return isWitness(node) ? new Copy(node, copy.votes(), StateCondition.NONE) : copy;
   }
 
   /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */

@@ -2,11 +2,27 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.proto.CatalogMove;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Converts members between the API and the messages. */
 public final class Members {
   private Members() {}
+
+  /** Returns the members that a move takes out of its group. */
+  public static List<Integer> removedBy(CatalogMove move) {
+    return named(move.getFrom(), move.getTo() == 0 ? move.getSecond() : 0);
+  }
+
+  /** Returns the nodes that a move makes members. */
+  public static List<Integer> addedBy(CatalogMove move) {
+    return named(move.getTo(), move.getTo() == 0 ? 0 : move.getSecond());
+  }
+
+  private static List<Integer> named(int first, int second) {
+    return Stream.of(first, second).filter(node -> node != 0).toList();
+  }
 
   /**
    * Reads a member.

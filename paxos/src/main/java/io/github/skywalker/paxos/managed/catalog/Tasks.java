@@ -110,6 +110,22 @@ public final class Tasks {
    */
   public void poll(
       int key, String description, Supplier<CompletableFuture<Boolean>> question, Runnable yes) {
+    runIf(
+        key,
+        description,
+        question,
+        () -> {
+          yes.run();
+          return CompletableFuture.completedFuture(null);
+        });
+  }
+
+  /** Like {@link #poll}, and the step continues after the answer yes. */
+  public void runIf(
+      int key,
+      String description,
+      Supplier<CompletableFuture<Boolean>> question,
+      Supplier<CompletableFuture<Void>> yes) {
     run(
         key,
         description,
@@ -118,13 +134,11 @@ public final class Tasks {
                 .get()
                 .thenComposeAsync(
                     answer -> {
-                      CompletableFuture<Void> over = new CompletableFuture<>();
-                      if (answer) {
-                        yes.run();
-                        over.complete(null);
-                      } else {
-                        loop.at(clock.nanos() + POLL.toNanos(), () -> over.complete(null));
+                      if (answer && !isStopped) {
+                        return yes.get();
                       }
+                      CompletableFuture<Void> over = new CompletableFuture<>();
+                      loop.at(clock.nanos() + POLL.toNanos(), () -> over.complete(null));
                       return over;
                     },
                     loop));

@@ -198,10 +198,10 @@ public final class Mover {
     boolean leaves = move.getFrom() == view.self() || move.getSecond() == view.self();
     if (leaves && membership.members().size() > 1 && !isOnlyCandidate(group, membership)) {
       // A hand-over is faster than the election after the removal of a master.
-      run(
-          group,
+      tasks.run(
+          group.id(),
           "Handing over the mastership",
-          done -> group.transferMaster(successor(move, membership), done));
+          () -> call(done -> group.transferMaster(successor(move, membership), done)));
       return;
     }
     List<MembershipChange> steps = new ArrayList<>(List.of(step(move.getFrom(), move.getTo())));
@@ -215,10 +215,32 @@ public final class Mover {
         membership.version());
     // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
     boolean force = move.getTo() != 0;
-    run(
-        group,
+    tasks.runIf(
+        group.id(),
         "Changing the members",
-        done -> group.changeMembership(move.getVersion(), steps, force, done));
+        () -> confirm(move, group, membership),
+        () -> call(done -> group.changeMembership(move.getVersion(), steps, force, done)));
+  }
+
+  /** Heartbeats may be old. A former member of the catalog keeps its replica. Rule I6. */
+  private CompletableFuture<Boolean> confirm(CatalogMove move, Group group, Membership membership) {
+    List<Integer> leaving = Members.removedBy(move);
+    if (leaving.isEmpty() || group.id() == Catalog.GROUP) {
+      return CompletableFuture.completedFuture(true);
+    }
+    List<Integer> remaining = new ArrayList<>(Members.idsOf(membership));
+    remaining.removeAll(leaving);
+    remaining.addAll(Members.addedBy(move));
+    return group
+        .copies()
+        .confirm(view.stepOf(move), leaving, remaining, membership.version())
+        .thenApply(isSafe -> isSafe && isStillWanted(move));
+  }
+
+  /** Thread: any. */
+  private boolean isStillWanted(CatalogMove move) {
+    CatalogGroup row = view.catalog().group(move.getGroup());
+    return row != null && row.getMove().equals(move) && view.allows(row, move);
   }
 
   /** Whether a group has witnesses, and no other full member votes. */
@@ -249,15 +271,10 @@ public final class Mover {
         : new MembershipChange.Replace(from, member);
   }
 
-  private void run(Group group, String description, Consumer<ProposeCallback> request) {
-    tasks.run(
-        group.id(),
-        description,
-        () -> {
-          CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-          request.accept((ProposeCallback & LibraryCallback) result::complete);
-          return result.thenAccept(Mover::require);
-        });
+  private static CompletableFuture<Void> call(Consumer<ProposeCallback> request) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    request.accept((ProposeCallback & LibraryCallback) result::complete);
+    return result.thenAccept(Mover::require);
   }
 
   private static void require(ProposeResult result) {

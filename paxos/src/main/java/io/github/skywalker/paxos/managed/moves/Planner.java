@@ -9,12 +9,14 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +39,7 @@ public final class Planner {
   private final FailedReplicas failed;
   private final MoveTimeouts timeouts;
   private final Pins pins;
+  private final HeldMoves held;
   private final int maxMovesPerNode;
   private final long pauseNanos;
 
@@ -70,6 +73,7 @@ public final class Planner {
     this.failed = new FailedReplicas(options, view);
     this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
     this.pins = new Pins(options.managed().orElseThrow().pinTime());
+    this.held = new HeldMoves(view);
     this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
     this.reportPauseNanos = 2 * options.lease().toNanos();
     this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
@@ -81,6 +85,7 @@ public final class Planner {
       failed.clear();
       timeouts.clear();
       pins.clear();
+      held.clear();
       settledSites = List.of();
       return;
     }
@@ -90,6 +95,7 @@ public final class Planner {
     boolean isSettled =
         !failed.check(now)
             && !isIncomplete
+            && !held.haveChanged()
             && changes == settledChanges
             && withoutFigures(sites).equals(withoutFigures(settledSites))
             && (!hasNewSizes || now - plannedAt < reportPauseNanos)
@@ -131,6 +137,11 @@ public final class Planner {
         () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
   }
 
+  /** Returns why groups keep members that should leave, by group id. Thread: any. */
+  public Map<Integer, String> warnings() {
+    return held.warnings();
+  }
+
   private static List<Placement.Site> withoutFigures(List<Placement.Site> sites) {
     return sites.stream().map(Placement.Site::withoutFigures).toList();
   }
@@ -147,6 +158,12 @@ public final class Planner {
     isIncomplete = false;
     timeouts.update(state, now);
     versions.update();
+    held.update(
+        groups,
+        sites.stream()
+            .filter(Placement.Site::isLeaving)
+            .map(Placement.Site::id)
+            .collect(Collectors.toSet()));
     pins.update(groups, now).stream().limit(MAX_MOVES).forEach(plan::addUnpinned);
     failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
     for (CatalogGroup group : groups) {
@@ -168,7 +185,7 @@ public final class Planner {
               sites,
               groups,
               this::canChange,
-              this::votes,
+              new HeardVotes(),
               timeouts.alsoAvoiding(this::isTooOld),
               maxMovesPerNode)
           .stream()
@@ -198,10 +215,18 @@ public final class Planner {
                     node != 0 && (!targets.contains(node) || group.getFailedList().contains(node)));
   }
 
-  private boolean votes(int node, int group) {
-    boolean votes = view.replica(node, group).isVoting();
-    isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
-    return votes;
+  private final class HeardVotes implements Placement.Votes {
+    @Override
+    public boolean votes(int node, int group) {
+      boolean votes = view.replica(node, group).isVoting();
+      isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
+      return votes;
+    }
+
+    @Override
+    public StateCondition condition(int node, int group) {
+      return view.copy(node, group).condition();
+    }
   }
 
   private boolean isTooOld(int group, int node) {

@@ -197,6 +197,7 @@ final class Balance {
     return from.site.isWitness() == to.site.isWitness()
         && spread.keepsZones(from, to)
         && moves.mayGet(to, spread)
+        && spread.canSpare(List.of(from), List.of(to))
         && (!to.site.isWitness() || spread.allows(List.of(from), List.of(to)));
   }
 

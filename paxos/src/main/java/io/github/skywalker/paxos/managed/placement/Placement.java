@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.placement;
 
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
@@ -90,6 +91,11 @@ public final class Placement implements Balance.Moves {
   public interface Votes {
     /** Whether a node has reported that it votes in a group. */
     boolean votes(int node, int group);
+
+    /** The condition of a full replica on a running node. By default, each voter is intact. */
+    default StateCondition condition(int node, int group) {
+      return votes(node, group) ? StateCondition.INTACT : StateCondition.UNKNOWN;
+    }
   }
 
   private final Map<Integer, Spot> spots = new TreeMap<>();
@@ -236,6 +242,11 @@ public final class Placement implements Balance.Moves {
   }
 
   private void move(Spread spread, @Nullable Spot from, @Nullable Spot to, int second) {
+    if (from != null
+        && second == 0
+        && !spread.canSpare(List.of(from), to == null ? List.of() : List.of(to))) {
+      return;
+    }
     boolean starts = mayStart(from) && mayStart(to);
     count(spread, from, to, starts ? 1 : 0);
     if (starts) {

@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.managed.placement;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.Remainder;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
@@ -15,6 +18,12 @@ final class Spread {
   /** The members that are down, or do not vote. */
   final List<Spot> silent;
 
+  private final Placement.Votes votes;
+  private final List<Copy> copies;
+
+  /** Whether all members vote, and all their states are intact. */
+  private final boolean isWhole;
+
   Spread(CatalogGroup group, List<Spot> members, Placement.Votes votes) {
     this.group = group;
     this.members = members;
@@ -22,6 +31,19 @@ final class Spread {
         members.stream()
             .filter(member -> !member.site.isUp() || !votes.votes(member.site.id(), group.getId()))
             .toList();
+    this.votes = votes;
+    this.copies = members.stream().map(this::copyOn).toList();
+    this.isWhole = silent.isEmpty() && copies.stream().noneMatch(Copy::isImpaired);
+  }
+
+  private Copy copyOn(Spot spot) {
+    int node = spot.site.id();
+    StateCondition ofFull =
+        spot.site.isUp() && members.contains(spot)
+            ? votes.condition(node, group.getId())
+            : StateCondition.UNKNOWN;
+    return new Copy(
+        node, !silent.contains(spot), spot.site.isWitness() ? StateCondition.NONE : ofFull);
   }
 
   boolean isCatalog() {
@@ -41,20 +63,45 @@ final class Spread {
     return new Spread(
         group,
         others.toList(),
-        (node, id) -> silent.stream().noneMatch(each -> each.site.id() == node));
+        new Placement.Votes() {
+          @Override
+          public boolean votes(int node, int id) {
+            return silent.stream().noneMatch(each -> each.site.id() == node);
+          }
+
+          @Override
+          public StateCondition condition(int node, int id) {
+            return votes.condition(node, id);
+          }
+        });
   }
 
   List<Spot> witnesses() {
     return members.stream().filter(member -> member.site.isWitness()).toList();
   }
 
-  /** Whether a change of the members keeps the {@link WitnessBounds}. */
+  /** Whether a change of the members keeps the {@link WitnessBounds}, and enough states. */
   boolean allows(List<Spot> removed, List<Spot> added) {
     List<Spot> after = new ArrayList<>(members);
     after.removeAll(removed);
     after.addAll(added);
     return WitnessBounds.allow(
-        members, after, spot -> spot.site.isWitness(), spot -> !silent.contains(spot));
+            members, after, spot -> spot.site.isWitness(), spot -> !silent.contains(spot))
+        && canSpare(removed, added);
+  }
+
+  /** Whether the {@link Remainder} of a change of the members is sufficient. */
+  boolean canSpare(List<Spot> removed, List<Spot> added) {
+    if (isWhole) {
+      return true; // A plan asks for each pair of a group and a node.
+    }
+    boolean shrinks = added.stream().allMatch(spot -> spot.site.isWitness());
+    return Remainder.ofPlan(
+            copies,
+            removed.stream().map(spot -> spot.site.id()).toList(),
+            added.stream().map(this::copyOn).toList())
+        .obstacle(shrinks ? Remainder.Step.SHRINK : Remainder.Step.MOVE)
+        .isEmpty();
   }
 
   boolean survivesAnyZone() {

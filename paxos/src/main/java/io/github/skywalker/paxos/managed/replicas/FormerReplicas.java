@@ -1,14 +1,19 @@
 package io.github.skywalker.paxos.managed.replicas;
 
-import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.Recovery;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,14 +100,24 @@ final class FormerReplicas {
   /**
    * Lets all nodes delete their former replicas of a group that this node leads, if that is safe.
    */
-  void releaseIfSafe(CatalogGroup row, GroupView replica) {
+  void releaseIfSafe(CatalogGroup row, Group group) {
     if (row.getFormerCount() > 0
-        && replica.leads()
-        && row.getMembersCount() >= Math.min(2, row.getReplicas())) {
+        && group.view().leads()
+        && row.getMembersCount() >= Math.min(2, row.getReplicas())
+        && replacesFormer(group)) {
       tasks.run(
           row.getId(),
           "Releasing the former replicas",
           () -> catalog.run(CatalogCommand.newBuilder().setRelease(row.getId())));
     }
+  }
+
+  /** A former replica is closed, and counts as intact. */
+  private static boolean replacesFormer(Group group) {
+    Copy former = new Copy(0, false, StateCondition.INTACT);
+    long entry = group.view().master().map(Master::version).orElse(0L);
+    return new Remainder(List.of(former), List.of(group.copies().own()), entry)
+        .obstacle(Remainder.Step.DELETE)
+        .isEmpty();
   }
 }

@@ -10,6 +10,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.WitnessGroup;
+import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -155,7 +156,11 @@ public final class LocalReplicas {
           "Removing the replica of the former group",
           () -> removal.delete(id, state.copiedFrom(id)));
     } else if (row != null && group != null && group.versions().isTooOld() && isReplaced(row)) {
-      tasks.run(id, "Removing the replica that is too old", () -> removeTooOld(id));
+      tasks.runIf(
+          id,
+          "Removing the replica that is too old",
+          () -> confirm(group, row.getMembersList(), row.getVersion()),
+          () -> removeTooOld(id));
     } else if (row != null && hasEnded(id) && isReplaced(row)) {
       tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
     } else if (row != null
@@ -163,15 +168,20 @@ public final class LocalReplicas {
         && (CatalogState.holds(row, view.self()) || groups.contains(id))) {
       tasks.run(
           id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
-    } else if (row != null && group != null && !hasEnded(id) && isSurplus(row, group.view())) {
-      tasks.run(id, "Removing the replica", () -> removal.removeFollower(id));
+
     } else if (row != null
         && group != null
         && id != Catalog.GROUP
         && group.life().view().needsMachines()) {
       tasks.run(id, "Replacing the machines", () -> renew(row, group));
+    } else if (row != null && group != null && !hasEnded(id) && isSurplus(row, group.view())) {
+      tasks.runIf(
+          id,
+          "Removing the replica",
+          () -> confirmSurplus(row, group),
+          () -> removal.removeFollower(id));
     } else if (row != null && group != null) {
-      former.releaseIfSafe(row, group.view());
+      former.releaseIfSafe(row, group);
       mover.check(row, group, now);
     } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
       tasks.run(id, "Cleaning up", () -> removal.cleanUp(id));
@@ -182,6 +192,22 @@ public final class LocalReplicas {
       tasks.run(id, "Offering this node to the group again", () -> reportFailure(id, false));
     }
     tasks.settled(id);
+  }
+
+  /** Machines that still execute the log, as after a start, may yet wait at one of its commands. */
+  private CompletableFuture<Boolean> confirmSurplus(CatalogGroup row, Group group) {
+    Membership known = group.view().membership();
+    if (group.copies().own().upTo() < known.version()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return known.version() > row.getVersion()
+        ? confirm(group, Members.idsOf(known), known.version())
+        : confirm(group, row.getMembersList(), row.getVersion());
+  }
+
+  /** Asks the members whether they can do without the replica of this node. Rule I6. */
+  private CompletableFuture<Boolean> confirm(Group group, List<Integer> members, long version) {
+    return group.copies().confirm(Remainder.Step.DELETE, List.of(view.self()), members, version);
   }
 
   /** Whether this node has a replica of a group that has ended, or that it could not open. */

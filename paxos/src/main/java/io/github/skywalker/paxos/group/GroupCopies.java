@@ -1,0 +1,176 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.life.Remainder;
+import io.github.skywalker.paxos.life.Survey;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Collects the votes and states of the replicas of a group for {@link Remainder}. Thread: any. */
+public final class GroupCopies {
+  private final GroupContext context;
+  private final NodeServices services;
+  private final Group group;
+
+  GroupCopies(GroupContext context, NodeServices services, Group group) {
+    this.context = context;
+    this.services = services;
+    this.group = group;
+  }
+
+  /** Returns the replica of this node. */
+  public Copy own() {
+    long applied = group.applier().appliedUpTo(); // Counts only if the state is intact afterwards.
+    LifeView life = group.life().view();
+    StateCondition condition = group.isWitness() ? StateCondition.NONE : Copy.conditionOf(life);
+    if (condition == StateCondition.INTACT && group.readOnly().hangs()) {
+      condition = StateCondition.STOPPED;
+    }
+    GroupView view = group.view();
+    MachineFailure failure = life.failure();
+    return new Copy(
+        context.node(),
+        view.participation() == Participation.VOTES,
+        condition,
+        condition == StateCondition.INTACT ? applied : view.chosenUpTo(),
+        failure == null ? 0 : failure.instance());
+  }
+
+  private Copy heard(int node) {
+    return node == context.node() ? own() : services.peers().copies().find(node, group.id());
+  }
+
+  /** Returns whether the machines of a replica hang, as far as its node has reported. */
+  boolean hangs(int node) {
+    return heard(node).condition() == StateCondition.STOPPED;
+  }
+
+  /** Returns the most advanced other member that votes and executes; 0 if there is none. */
+  int workingMember() {
+    return group.roles().fullExcept(context.node()).stream()
+        .filter(node -> services.peers().copies().executes(node, group.id()))
+        .map(this::heard)
+        .filter(Copy::votes)
+        .max(Comparator.comparingLong(Copy::upTo))
+        .map(Copy::node)
+        .orElse(0);
+  }
+
+  /**
+   * Returns a check that explains why an operator must not make a change. A remaining member needs
+   * the values that are chosen now.
+   */
+  Supplier<Optional<String>> checkOf(long version, List<MembershipChange> changes) {
+    long needed = group.view().chosenUpTo();
+    return () -> whyNotChanged(version, changes, needed);
+  }
+
+  /** An invalid change is left to the leader, which refuses it. */
+  private Optional<String> whyNotChanged(
+      long version, List<MembershipChange> changes, long needed) {
+    Membership now = group.view().membership();
+    return BuiltInState.apply(now, now.version() + 1, changes)
+        .filter(next -> now.version() == version)
+        .flatMap(
+            next ->
+                whyNotRemoved(
+                    idsOf(now).stream().filter(node -> !next.contains(node)).toList(),
+                    next,
+                    needed));
+  }
+
+  /** Returns why an operator must not delete this replica, if it is no member. */
+  public Optional<String> whyNotDeleted() {
+    Membership now = group.view().membership();
+    return now.contains(context.node())
+        ? Optional.empty()
+        : whyNotRemoved(List.of(context.node()), now, now.version());
+  }
+
+  private Optional<String> whyNotRemoved(List<Integer> leaving, Membership next, long needed) {
+    Remainder remainder = remainder(leaving, idsOf(next), needed, this::heard);
+    return remainder.obstacle(Remainder.Step.REMOVE).map(remainder::explain);
+  }
+
+  private static List<Integer> idsOf(Membership membership) {
+    return membership.members().stream().map(Member::nodeId).toList();
+  }
+
+  /**
+   * Asks the other replicas now whether a step may be made. Rule I6.
+   *
+   * @return false if the remaining replicas only have to catch up. For any other obstacle, the
+   *     future fails with a {@link NodeException} that explains it.
+   */
+  public CompletableFuture<Boolean> confirm(
+      Remainder.Step step, List<Integer> leaving, List<Integer> remaining, long needed) {
+    CompletableFuture<Function<Integer, Copy>> copies = new CompletableFuture<>();
+    if (services.canRepair()) {
+      List<Integer> all = Stream.concat(leaving.stream(), remaining.stream()).toList();
+      context
+          .loop()
+          .execute(
+              () ->
+                  group
+                      .survey()
+                      .ask(
+                          () -> all.stream().filter(this::canAnswer).toList(),
+                          answers ->
+                              copies.complete(node -> told(node, ReplicaSurvey.read(answers)))));
+    } else {
+      copies.complete(this::heard); // Older nodes do not answer, and end a replica at any fault.
+    }
+    return copies.thenApply(known -> decide(step, remainder(leaving, remaining, needed, known)));
+  }
+
+  private boolean canAnswer(int node) {
+    Copy copy = heard(node);
+    return node != context.node() && (copy.isIntact() || copy.isImpaired());
+  }
+
+  /** Only a heartbeat shows a hang, or that a machine has thrown because of proven damage. */
+  private Copy told(int node, Survey survey) {
+    Copy heard = heard(node);
+    Survey.Answer answer = survey.answers().get(node);
+    if (answer == null) {
+      return canAnswer(node) ? new Copy(node, heard.votes(), StateCondition.UNKNOWN) : heard;
+    }
+    Copy told = Copy.of(node, heard.votes(), answer);
+    boolean isWorse =
+        told.isIntact()
+            ? heard.condition() == StateCondition.STOPPED
+            : told.condition() == StateCondition.WAITING
+                && heard.condition() == StateCondition.FAULTY;
+    return isWorse ? heard : told;
+  }
+
+  private static Remainder remainder(
+      List<Integer> leaving, List<Integer> remaining, long needed, Function<Integer, Copy> copies) {
+    return new Remainder(
+        leaving.stream().map(copies).toList(), remaining.stream().map(copies).toList(), needed);
+  }
+
+  private static boolean decide(Remainder.Step step, Remainder remainder) {
+    Optional<Remainder.Reason> obstacle = remainder.obstacle(step);
+    if (obstacle.isPresent() && obstacle.get() != Remainder.Reason.BEHIND) {
+      throw new NodeException(Status.UNAVAILABLE, remainder.explain(obstacle.get()));
+    }
+    return obstacle.isEmpty();
+  }
+}

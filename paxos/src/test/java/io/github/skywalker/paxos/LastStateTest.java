@@ -1,0 +1,251 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ManagedCluster.text;
+import static io.github.skywalker.paxos.TestCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StopCheck;
+import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Operators and the cluster act while some replicas lack an intact state. Rules I1 to I6. */
+@VirtualTime
+final class LastStateTest {
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+  private int group;
+  private Set<Integer> damaged = Set.of();
+  private Set<Integer> throwing = Set.of();
+
+  /** Counts commands. While any state is damaged, no checkpoint succeeds, so the repair lasts. */
+  private final class Counter implements QueryMachine, StreamCheckpoint {
+    private final int place;
+    private int count;
+
+    Counter(int place) {
+      this.place = place;
+    }
+
+    @Override
+    public byte[] execute(Execution execution) {
+      if (damaged.contains(place)) {
+        throw new DamagedStateException("wrong checksum");
+      } else if (throwing.contains(place)) {
+        throw new IllegalStateException("duplicate key");
+      }
+      count++;
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return bytes(Integer.toString(count));
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      int captured = count;
+      return out -> {
+        if (!damaged.isEmpty()) {
+          throw new IOException("the test delays the repair");
+        }
+        out.writeInt(captured);
+      };
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) throws IOException {
+      count = in.readInt();
+    }
+  }
+
+  private void found() throws IOException {
+    cluster = new ManagedCluster(directory, 4);
+    for (int place = 0; place < 3; place++) {
+      start(place);
+    }
+    IntStream.range(0, 3).forEach(place -> cluster.node(place).ready().join());
+    Wait.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
+    group = cluster.catalog(0).createGroup("g", "counter", 3).join();
+    cluster.awaitSettled(0, layout -> layout.groups().size() == 2);
+  }
+
+  private Node start(int place) throws IOException {
+    cluster.managedOptions =
+        managed -> managed.groupType("counter", options -> options.machine(new Counter(place)));
+    return cluster.start(place);
+  }
+
+  @AfterEach
+  void close() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  private void damage(Integer... places) {
+    damaged = Set.of(places);
+    write();
+    damaged.forEach(place -> awaitState(place, State.REBUILDING));
+  }
+
+  private void write() {
+    var unused = cluster.node(0).propose(group, bytes("one")).join();
+  }
+
+  private String read() {
+    return text(cluster.node(0).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join());
+  }
+
+  private void awaitState(int place, State state) {
+    Wait.seconds(60).until(() -> cluster.node(place).report(group).state(), state::equals);
+  }
+
+  private List<Integer> running() {
+    return IntStream.range(0, 4).filter(place -> cluster.node(place) != null).boxed().toList();
+  }
+
+  private List<Integer> holders() {
+    return running().stream()
+        .filter(place -> cluster.node(place).groups().contains(group))
+        .toList();
+  }
+
+  private void awaitWarning(String part) {
+    Wait.slowly(60, "the warning")
+        .until(
+            () -> running().stream().map(place -> cluster.node(place).health().warnings()).toList(),
+            warnings -> warnings.toString().contains(part));
+  }
+
+  private StopCheck checkStop(int place) {
+    return cluster.node(0).control().checkStop(cluster.id(place)).join();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void fewerReplicasKeepTheIntactOne(int intact) throws IOException {
+    found();
+    damage((intact + 1) % 3, (intact + 2) % 3);
+
+    cluster.catalog(0).setReplicas("g", 1).join();
+
+    assertEquals(List.of(intact), Wait.seconds(60).until(this::holders, all -> all.size() == 1));
+    assertEquals("1", read());
+  }
+
+  @Test
+  void theOnlyWorkingReplicaIsNotSafeToStop() throws IOException {
+    found();
+    damage(1, 2);
+
+    Wait.seconds(5).until(() -> checkStop(0).toString(), why -> why.contains("no working state"));
+    assertTrue(checkStop(1).isSafe());
+
+    damaged = Set.of();
+    Wait.slowly(120, "the repair").until(() -> checkStop(0), StopCheck::isSafe);
+  }
+
+  @Test
+  void aMemberThatIsDownStaysWhileTheOthersAreRebuilt() throws IOException {
+    found();
+    damage(0, 1);
+    cluster.stop(2);
+
+    cluster.catalog(0).setReplicas("g", 2).join();
+    awaitWarning("stays, because");
+    assertEquals(3, cluster.node(0).membership(group).members().size());
+
+    damaged = Set.of();
+    start(2);
+    Wait.seconds(120).until(() -> cluster.node(0).health().isReady() && holders().size() == 2);
+    assertEquals("1", read());
+  }
+
+  @Test
+  void aFormerMemberKeepsItsStateUntilAMemberConfirmsAnIntactOne() throws IOException {
+    found();
+    cluster.stop(2);
+    cluster.catalog(0).setReplicas("g", 2).join();
+    Wait.seconds(30).until(() -> cluster.node(0).membership(group).members().size() == 2);
+    damaged = Set.of(0, 1);
+    write();
+
+    start(2);
+    awaitWarning("no working state would remain");
+    assertEquals(List.of(0, 1, 2), holders());
+
+    damaged = Set.of();
+    Wait.seconds(120).until(this::holders, List.of(0, 1)::equals);
+    awaitState(0, State.SERVING);
+    assertEquals("1", read());
+  }
+
+  @Test
+  void aGroupMovesWhileAllItsReplicasWaitAtOneCommand() throws IOException {
+    found();
+    throwing = Set.of(0, 1, 2, 3);
+    write();
+    start(3).ready().join();
+
+    cluster.catalog(0).drain(cluster.id(0)).join();
+
+    Wait.seconds(60).until(this::holders, List.of(1, 2, 3)::equals);
+  }
+
+  @Test
+  void onlyForceRemovesTheLastWorkingMemberOfAStaticGroup() throws Exception {
+    try (TestCluster fixed = new TestCluster(directory, 3, 3)) {
+      fixed.start(1, FailedCommandTest.fragile());
+      fixed.start(2, FailedCommandTest.fragile());
+      Node intact = fixed.start(3, new TestCluster.Recorder());
+      fixed.awaitFinalized();
+      fixed.master();
+      assertEquals(Status.OK, fixed.propose(3, "bad").status());
+      Wait.seconds(30).until(() -> !intact.control().checkStop(3).join().isSafe());
+      List<MembershipChange> removal = List.of(new MembershipChange.Remove(3));
+
+      ControlResult refused = intact.control().changeMembership(0, 0, removal).join();
+      assertEquals(Status.NOT_CAUGHT_UP, refused.status());
+      assertTrue(refused.detail().contains("no working state"), refused.detail());
+
+      ControlResult forced = intact.control().changeMembership(0, 0, removal, true).join();
+      assertEquals(Status.OK, forced.status());
+      Wait.seconds(30).until(() -> intact.report(0).chosenUpTo() > intact.membership(0).version());
+      Exception kept =
+          assertThrows(
+              CompletionException.class, () -> intact.control().local().removeGroup(0).join());
+      assertTrue(kept.getMessage().contains("no working state"), kept.getMessage());
+    }
+  }
+}
