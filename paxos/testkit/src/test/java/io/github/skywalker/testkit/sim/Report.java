@@ -6,21 +6,20 @@ import io.github.skywalker.testkit.sim.world.Seed;
 import java.util.Locale;
 
 /**
- * Describes the failure of a seed. It runs the seed again, shrinks the run, and records timelines
- * of the remaining part.
+ * Describes the failure of a seed. With {@code -Dshrink=true}, it also shrinks the run, and records
+ * timelines of the remaining part.
  */
 final class Report {
 
   private Report() {}
 
-  static String of(Seed seed) {
-    SimulatedRun.Result result;
-    try {
-      result = SimulatedRun.run(seed, false);
-    } catch (RuntimeException | Error fault) {
-      return text(seed, SimulatedRun.Result.broken(seed, fault), "");
+  static String of(SimulatedRun.Result result) {
+    Seed seed = result.seed();
+    boolean hasEnded = !result.figures().isEmpty();
+    if (!hasEnded || !Boolean.getBoolean("shrink")) {
+      return text(seed, result, "");
     }
-    if (result.failure() == null) {
+    if (SimulatedRun.run(seed, false).failure() == null) {
       return "\nseed " + seed + " failed, and does not when it is played again\n";
     }
     System.out.println("  shrinking the failed seed " + seed + "; this can take many minutes");
@@ -35,7 +34,7 @@ final class Report {
     return String.format(
         Locale.ROOT,
         "%nseed %s: %s%n  hash %016x%n  %s%n  replay: mvn -pl paxos/testkit -am package"
-            + " -Dtest=SimulationTest%s -DfirstSeed=%d -Dseeds=1%n%s",
+            + " -Dtest='SimulationTest#noSeed*'%s -DfirstSeed=%d -Dseeds=1 -Dshrink=true%n%s",
         seed,
         result.failure(),
         result.hash(),

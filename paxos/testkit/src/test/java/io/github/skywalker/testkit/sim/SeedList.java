@@ -1,28 +1,34 @@
 package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.testkit.sim.world.Seed;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads {@code seeds.txt}: the seeds that failed once, each with a comment on the error. */
+/** Reads the seeds that have failed, each with a comment on the error. */
 final class SeedList {
+
+  /** The failures that {@link Exploration} has found, and that are not corrected yet. */
+  static final String OPEN = "open-seeds.txt";
 
   private SeedList() {}
 
   static List<Seed> read() throws IOException {
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(
-                SeedList.class.getResourceAsStream("/seeds.txt"), StandardCharsets.UTF_8))) {
-      return lines
-          .lines()
-          .map(line -> line.replaceFirst("#.*", "").strip())
-          .filter(line -> !line.isEmpty())
-          .map(Seed::parse)
-          .toList();
+    return parse(resource("seeds.txt") + "\n" + resource(OPEN));
+  }
+
+  static List<Seed> parse(String text) {
+    return text.lines()
+        .map(line -> line.replaceFirst("#.*", "").strip())
+        .filter(line -> !line.isEmpty())
+        .map(Seed::parse)
+        .toList();
+  }
+
+  private static String resource(String name) throws IOException {
+    try (InputStream in = SeedList.class.getResourceAsStream("/" + name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

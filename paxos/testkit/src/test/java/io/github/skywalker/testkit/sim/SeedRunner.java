@@ -50,7 +50,7 @@ final class SeedRunner {
   private final int seeds;
   private final boolean resumable;
   private final Figures figures = new Figures();
-  private final List<Seed> failed = new ArrayList<>();
+  private final List<SimulatedRun.Result> failed = new ArrayList<>();
 
   SeedRunner(Path directory, Scenario scenario, long firstSeed, int seeds, boolean resumable) {
     this.directory = directory;
@@ -84,7 +84,7 @@ final class SeedRunner {
     AtomicLong next = new AtomicLong(from);
     Progress progress = new Progress(from, seedCount);
     List<Thread> workers = new ArrayList<>();
-    int count = Math.max(1, Math.min(seedCount, Runtime.getRuntime().availableProcessors()));
+    int count = Math.max(1, Math.min(seedCount, SeedDeadline.WORKERS));
     for (int i = 0; i < count; i++) {
       Thread worker =
           new Thread(
@@ -93,11 +93,11 @@ final class SeedRunner {
                     number < from + seedCount;
                     number = next.getAndIncrement()) {
                   Seed seed = new Seed(scenario, number);
-                  SimulatedRun.Result result = runSafely(seed);
+                  SimulatedRun.Result result = SeedDeadline.OF_SIMULATOR.run(seed);
                   synchronized (piece) {
                     piece.addAll(result.figures());
                     if (result.failure() != null) {
-                      failed.add(seed);
+                      failed.add(result);
                       System.out.println("  seed " + seed + " failed: " + result.failure());
                     }
                     progress.done();
@@ -112,14 +112,6 @@ final class SeedRunner {
     return piece;
   }
 
-  private static SimulatedRun.Result runSafely(Seed seed) {
-    try {
-      return SimulatedRun.run(seed, false);
-    } catch (RuntimeException | Error fault) {
-      return SimulatedRun.Result.broken(seed, fault);
-    }
-  }
-
   private static void join(Thread worker) {
     try {
       worker.join();
@@ -129,18 +121,14 @@ final class SeedRunner {
     }
   }
 
-  /**
-   * Replays the first seeds that failed, and returns a report with the timelines of their nodes.
-   */
+  /** Describes the first seeds that failed. */
   private String reports() {
     StringBuilder text = new StringBuilder();
-    failed.stream()
-        .sorted(Comparator.comparing(Seed::number))
-        .limit(MAX_FAILURES_SHOWN)
-        .forEach(seed -> text.append(Report.of(seed)));
+    failed.sort(Comparator.comparingLong(result -> result.seed().number()));
+    failed.stream().limit(MAX_FAILURES_SHOWN).map(Report::of).forEach(text::append);
     if (failed.size() > MAX_FAILURES_SHOWN) {
       text.append("\nall that failed: ")
-          .append(failed.stream().sorted(Comparator.comparing(Seed::number)).toList());
+          .append(failed.stream().map(SimulatedRun.Result::seed).toList());
     }
     return text.toString();
   }

@@ -111,7 +111,8 @@ class SimulationTest {
   @Tag("fixed-seeds")
   @Execution(ExecutionMode.CONCURRENT)
   void seedsThatOnceFailedPassNow(Seed seed) {
-    assertEquals(null, SimulatedRun.run(seed, false).failure(), () -> "seed " + seed);
+    SimulatedRun.Result result = SeedDeadline.OF_SIMULATOR.run(seed);
+    assertTrue(result.failure() == null, () -> Report.of(result));
   }
 
   /** Checks that each kind of fault and event has happened often enough. */
