@@ -74,7 +74,7 @@ final class ReleasedRepairTest {
     startFaultyNode(group);
 
     assertServes(0, DIFFERENT);
-    assertEquals(values(DIFFERENT, VALUES + 1), read(FAULTY, DIFFERENT));
+    assertEquals(values(DIFFERENT, VALUES + 1), read(1, DIFFERENT));
   }
 
   @ParameterizedTest
