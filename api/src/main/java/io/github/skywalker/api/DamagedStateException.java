@@ -1,8 +1,5 @@
 package io.github.skywalker.api;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,18 +19,12 @@ public final class DamagedStateException extends IllegalStateException {
   }
 
   /** Creates an exception whose message names the damaged file, and whose cause is the proof. */
-  public DamagedStateException(String message, Throwable cause) {
+  public DamagedStateException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
   /** Returns whether the failure or one of its causes is a {@code DamagedStateException}. */
   public static boolean isCauseOf(@Nullable Throwable failure) {
-    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
-      if (cause instanceof DamagedStateException) {
-        return true;
-      }
-    }
-    return false;
+    return Causes.include(failure, DamagedStateException.class);
   }
 }

@@ -1,9 +1,11 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.CapturedQuery;
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.disk.SpillStore;
@@ -89,7 +91,7 @@ public final class Applier {
   private final Function<List<StateMachine>, MachineSet> preparation;
   private volatile StateMachines machines;
   private volatile List<StateMachine> inOrderOfOptions;
-  private final CapturedStates captured = new CapturedStates();
+  private final CapturedStates captured = new CapturedStates(this::callFailed);
   private final SpillStore outputStore;
   private final ValueReader log;
   private final ApplyListener listener;
@@ -404,6 +406,7 @@ public final class Applier {
             capture = machines.capture(instance);
           } catch (IOException | RuntimeException | Error fault) {
             MemoryAlarm.check(fault);
+            callFailed(fault);
             then.failed(fault);
             return;
           }
@@ -425,7 +428,13 @@ public final class Applier {
    * @return the captured states by machine id; empty if a machine is ahead of the instance
    */
   public SortedMap<Integer, StateDigest> captureDigests() throws IOException {
-    SortedMap<Integer, StateDigest> digests = machines.captureDigests(appliedUpTo);
+    SortedMap<Integer, StateDigest> digests;
+    try {
+      digests = machines.captureDigests(appliedUpTo);
+    } catch (IOException | RuntimeException thrown) {
+      callFailed(thrown);
+      throw thrown;
+    }
     if (stopped) { // The node may have closed the loop that would compute them.
       digests.values().forEach(StateDigest::close);
       digests.clear();
@@ -439,6 +448,31 @@ public final class Applier {
       throws Exception {
     // The node may have closed the loop that would answer it.
     return stopped ? Optional.empty() : machine.captureQuery(question).map(captured::add);
+  }
+
+  /** Returns whether an exception of a machine concerns the state of this replica as a whole. */
+  public static boolean concernsState(Throwable thrown) {
+    return DamagedStateException.isCauseOf(thrown) || UnavailableStateException.isCauseOf(thrown);
+  }
+
+  /**
+   * Takes the exception of a call that changes no state: a read, a digest or a snapshot. Stops the
+   * machines if it {@link #concernsState}. Thread: any.
+   */
+  public void callFailed(Throwable thrown) {
+    if (stopped || !concernsState(thrown)) {
+      return;
+    }
+    StateMachines called = machines;
+    loop.execute(
+        () -> {
+          if (!stopped && machines == called) {
+            fail(
+                appliedUpTo + 1,
+                "a machine cannot read its state: " + ExceptionText.quote(thrown),
+                thrown);
+          }
+        });
   }
 
   /** Returns a future that completes when all captured states are closed. Thread: any. */
@@ -528,7 +562,7 @@ public final class Applier {
    *
    * @param isTrusted whether the stored state may be used
    */
-  public void resumeFeed(boolean isTrusted) {
+  public void resumeFeed(boolean isTrusted) throws IOException {
     machines.resumeFeed(isTrusted);
   }
 

@@ -4,17 +4,24 @@ import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.StateDigest;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * Counts the snapshots, digests and queries of a group's machines that are not closed yet. Thread:
- * any.
+ * Counts the snapshots, digests and queries of a group's machines that are not closed yet, and
+ * passes the exceptions of digests on. Thread: any.
  */
 final class CapturedStates {
+  private final Consumer<Throwable> onFailure;
+
   /** Guarded by this object. */
   private int open;
 
   /** Completes when {@link #open} falls to 0. Guarded by this object. */
   private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
+
+  CapturedStates(Consumer<Throwable> onFailure) {
+    this.onFailure = onFailure;
+  }
 
   /** Counts a capture until it is closed. */
   void add(Capture capture) {
@@ -28,7 +35,12 @@ final class CapturedStates {
     return new StateDigest() {
       @Override
       public byte[] compute() throws IOException {
-        return digest.compute();
+        try {
+          return digest.compute();
+        } catch (IOException | RuntimeException thrown) {
+          onFailure.accept(thrown);
+          throw thrown;
+        }
       }
 
       @Override

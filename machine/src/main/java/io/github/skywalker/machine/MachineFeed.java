@@ -9,6 +9,7 @@ import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -113,8 +114,9 @@ public final class MachineFeed {
    *
    * @param isAllowed if false, the kept feed is only deleted
    * @return that instance; 0 if the machine must load a checkpoint, or become empty
+   * @throws IOException after a shortage, which is no reason to discard the stored state
    */
-  long resume(boolean isAllowed) {
+  long resume(boolean isAllowed) throws IOException {
     if (machine == null) {
       return 0;
     }
@@ -128,6 +130,9 @@ public final class MachineFeed {
                       && point.lastCall() <= storedUpTo
                       && storedUpTo <= point.instance());
     } catch (IOException failed) {
+      if (ProcessShortage.isCauseOf(failed)) {
+        throw failed;
+      }
       log.warn("The feed is built from a checkpoint and the log: {}", failed.toString());
       state.clear();
       return 0;

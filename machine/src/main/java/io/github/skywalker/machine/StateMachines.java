@@ -137,7 +137,7 @@ final class StateMachines {
   }
 
   /** See {@link Applier#resumeFeed}. Other machines would need the messages of earlier values. */
-  void resumeFeed(boolean isTrusted) {
+  void resumeFeed(boolean isTrusted) throws IOException {
     long instance = feed.resume(isTrusted && machines.size() == 1);
     if (instance > 0) {
       executedUpTo.put(feed.machineId(), instance);

@@ -69,7 +69,7 @@ public final class OldVersionProcess {
     }
 
     @Override
-    public boolean exists(Path path) {
+    public boolean exists(Path path) throws IOException {
       return disk.exists(path);
     }
 

@@ -422,6 +422,7 @@ public final class CheckpointScheduler {
 
               @Override
               public void failed(Throwable why) {
+                applier.callFailed(why);
                 loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
               }
             })

@@ -88,6 +88,8 @@ public final class GroupReads {
         Reading<?> rest = read.failure == null ? read.run(applied, results) : null;
         if (rest != null) {
           jobs.add(new CapturedReads.Job(read, rest));
+        } else if (read.thrown != null) {
+          applier.callFailed(read.thrown);
         }
       }
       if (!jobs.isEmpty() && ended.compareAndSet(false, true)) {

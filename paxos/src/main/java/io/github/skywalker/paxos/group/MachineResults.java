@@ -1,8 +1,11 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
@@ -11,6 +14,7 @@ import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,6 +177,13 @@ final class MachineResults implements ApplyListener {
   @Override
   public void failed(long instance, String why, @Nullable Throwable fault) {
     noteFailure(instance, fault);
+    if (DamagedStateException.isCauseOf(fault)) {
+      life.stepAtOnce(
+          new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
+      if (life.view().state() == GroupReport.State.REBUILDING) {
+        return;
+      }
+    }
     life.post(new LifeEvent.ApplyFailed(why));
   }
 

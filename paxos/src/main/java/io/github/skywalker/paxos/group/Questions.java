@@ -55,9 +55,10 @@ record Questions(GroupContext context, Applier applier) {
   }
 
   private NodeException notAnswered(Status status, Throwable failed) {
+    applier.callFailed(failed);
     NodeException why =
         new NodeException(
-            status,
+            Applier.concernsState(failed) ? Status.UNAVAILABLE : status,
             "The machine of group "
                 + context.options().id()
                 + " has not answered the query: "

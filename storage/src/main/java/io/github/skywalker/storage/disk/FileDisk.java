@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
+import io.github.skywalker.util.ProcessShortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -46,9 +47,20 @@ public final class FileDisk implements Disk {
     return new OpenFile(file, CREATE, READ, WRITE);
   }
 
+  /** Unlike {@link Files#exists}, it does not take a file that it may not look up for missing. */
   @Override
-  public boolean exists(Path path) {
-    return Files.exists(path);
+  public boolean exists(Path path) throws IOException {
+    try {
+      path.getFileSystem().provider().checkAccess(path);
+      return true;
+    } catch (NoSuchFileException missing) {
+      return false;
+    } catch (IOException failed) {
+      if (ProcessShortage.isCauseOf(failed)) {
+        throw failed;
+      }
+      return false; // For example, a parent is no directory.
+    }
   }
 
   @Override

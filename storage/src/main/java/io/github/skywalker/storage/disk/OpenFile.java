@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
+import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -113,7 +114,7 @@ final class OpenFile implements Disk.DiskFile {
       } catch (ClosedChannelException closed) {
         throw closed;
       } catch (IOException e) {
-        throw unreadable(at, e);
+        throw ProcessShortage.isCauseOf(e) ? e : unreadable(at, e);
       }
       if (count < 0) {
         break;

@@ -27,7 +27,7 @@ public final class ReadOnlyDisk implements Disk {
   }
 
   @Override
-  public boolean exists(Path path) {
+  public boolean exists(Path path) throws IOException {
     return disk.exists(path);
   }
 

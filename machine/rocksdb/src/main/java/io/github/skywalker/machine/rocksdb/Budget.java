@@ -251,7 +251,7 @@ final class Budget {
 
   private void requireOpen() throws IOException {
     if (closed) {
-      throw new RocksFailure(RocksFailure.Kind.UNREACHABLE, "its engine is closed", null);
+      throw new RocksFailure(RocksFailure.Kind.OTHER, "its engine is closed", null);
     }
   }
 

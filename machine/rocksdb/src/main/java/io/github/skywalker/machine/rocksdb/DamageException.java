@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
+import io.github.skywalker.api.DamagedStateException;
 import java.io.IOException;
 
 /** A database is damaged. It is the cause of the failure that a {@link RocksDatabase} reports. */
@@ -10,5 +11,13 @@ public final class DamageException extends IOException {
   /** Creates an exception whose message describes the damage. */
   public DamageException(String message) {
     super(message);
+  }
+
+  /** Returns a copy whose cause makes the library repair the replica. */
+  DamageException asProof() {
+    String message = String.valueOf(getMessage());
+    DamageException proof = new DamageException(message);
+    proof.initCause(new DamagedStateException(message, this));
+    return proof;
   }
 }

@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of one database. Opens the database, and replaces it if it is damaged. */
+/** The directory of one database. Opens the database, and replaces it on proof of damage. */
 final class DatabaseFiles {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
@@ -46,21 +46,30 @@ final class DatabaseFiles {
     } catch (IOException unusable) {
       if (mayBeTooNew(unusable)) {
         throw tooNew(unusable);
+      } else if (unusable instanceof DamageException) {
+        return rebuild(String.valueOf(unusable.getMessage()));
       }
-      return switch (RocksFailure.kindOf(unusable)) {
+      throw switch (RocksFailure.kindOf(unusable)) {
         case DISK_FULL ->
-            throw new IOException(
+            new IOException(
                 this + " cannot be opened, because its disk is full; free some space", unusable);
         case IN_USE ->
-            throw new IOException(
+            new IOException(
                 this + " cannot be locked; stop the program that uses it: " + unusable.getMessage(),
                 unusable);
-        case UNREACHABLE ->
-            throw new IOException(this + " cannot be opened: " + unusable.getMessage(), unusable);
-        case UNSUPPORTED -> throw tooNew(unusable);
-        case BUSY, OTHER -> rebuild(String.valueOf(unusable.getMessage()));
+        case UNSUPPORTED -> tooNew(unusable);
+        case BUSY, OTHER ->
+            new IOException(
+                this + " is kept, but cannot be opened: " + describe(unusable), unusable);
       };
     }
+  }
+
+  /** The message of an exception of the file system may consist of the path alone. */
+  private static String describe(IOException failure) {
+    return failure instanceof RocksFailure
+        ? String.valueOf(failure.getMessage())
+        : failure.toString();
   }
 
   /**
@@ -104,13 +113,16 @@ final class DatabaseFiles {
   }
 
   /**
-   * Replaces the closed database, and opens the new one.
+   * Replaces the closed database, and opens the new one. Can be repeated after a failure.
    *
    * @param copied a directory with the files of the new database; null for an empty database
    */
   RocksFiles replace(@Nullable Path copied) throws IOException {
-    Files.move(directory, sibling(".damaged"));
     delete(sibling(".damaged"));
+    delete(sibling(".new"));
+    if (Files.exists(directory)) {
+      delete(Files.move(directory, sibling(".damaged")));
+    }
     Path next = Files.createDirectory(sibling(".new"));
     if (copied != null) {
       TableFiles.share(copied, next);
@@ -119,8 +131,8 @@ final class DatabaseFiles {
     Files.deleteIfExists(sibling(".rebuild"));
     try {
       return load();
-    } catch (IOException unusable) {
-      throw mayBeTooNew(unusable) ? tooNew(unusable) : unusable;
+    } catch (DamageException damage) {
+      throw mayBeTooNew(damage) ? tooNew(damage) : damage.asProof();
     }
   }
 

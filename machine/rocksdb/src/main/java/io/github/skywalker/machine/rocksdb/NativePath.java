@@ -40,7 +40,7 @@ final class NativePath implements AutoCloseable {
       return new NativePath(link.resolve(absolute.getFileName()), link);
     } catch (IOException failure) {
       throw new RocksFailure(
-          RocksFailure.Kind.UNREACHABLE,
+          RocksFailure.Kind.OTHER,
           "its path has a character above U+FFFF, so RocksDB needs a symbolic link to it in the"
               + " temporary directory. Name another data directory, or another temporary directory"
               + " with -Djava.io.tmpdir. The error was: "

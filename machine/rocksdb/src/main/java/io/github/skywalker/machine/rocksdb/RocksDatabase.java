@@ -4,6 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.UnavailableStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -25,8 +27,10 @@ import org.slf4j.LoggerFactory;
  * returned. The key that consists of the single byte {@code 'a'} is reserved for the instance.
  *
  * <p>Reads and writes throw {@link UncheckedIOException} if the disk fails. The database is
- * unusable from then on. If it is damaged, the next {@link RocksEngine#open} replaces it by an
- * empty one. While the disk is full, writes wait.
+ * unusable from then on. If it is damaged, a {@link DamagedStateException} is among the causes, and
+ * the next {@link RocksEngine#open} replaces it by an empty one. Otherwise an {@link
+ * UnavailableStateException} is among them, and the files stay. While the disk is full, writes
+ * wait.
  *
  * <p>Thread: one at a time, unless a method states otherwise.
  */
@@ -39,6 +43,8 @@ public final class RocksDatabase implements AutoCloseable {
   private static final int SINGLE_DELETIONS = 1000;
 
   private static final int SINGLE_DELETION_BYTES = 256 << 10;
+
+  private static final String FILES_ARE_KEPT = "its files are kept, and it must be opened again";
 
   private final DatabaseFiles files;
   private final RocksFiles db;
@@ -62,7 +68,9 @@ public final class RocksDatabase implements AutoCloseable {
   private boolean hasWrittenEarly;
 
   private volatile boolean closed;
-  private volatile @Nullable String broken;
+
+  /** The failure that has ended the use of RocksDB; null if there is none. */
+  private volatile @Nullable IOException broken;
 
   RocksDatabase(DatabaseFiles files, RocksFiles db, Executor writers) throws IOException {
     this.files = files;
@@ -373,8 +381,11 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Throws {@link UncheckedIOException} with the reason, unless {@link #isUsable}. Thread: any. */
   public void requireUsable() {
-    if (!isUsable()) {
-      throw new UncheckedIOException(new IOException(closed ? files + " is closed" : broken));
+    IOException failure = broken;
+    if (closed) {
+      throw new UncheckedIOException(new IOException(files + " is closed"));
+    } else if (failure != null) {
+      throw new UncheckedIOException(new IOException(failure.getMessage(), failure.getCause()));
     }
   }
 
@@ -384,7 +395,8 @@ public final class RocksDatabase implements AutoCloseable {
    */
   public void abandon(Throwable cause) {
     if (broken == null) {
-      broken = files + ": " + cause + "; correct this, and start the node again";
+      // Without the cause, because an OutOfMemoryError would raise the alarm in each later call.
+      broken = unavailable(files + ": " + cause + "; " + FILES_ARE_KEPT, null);
     }
   }
 
@@ -398,21 +410,34 @@ public final class RocksDatabase implements AutoCloseable {
    * Damage also marks the database for a rebuild. Thread: any.
    */
   UncheckedIOException fail(IOException error) {
-    String remedy = "correct this, and start the node again";
-    if (files.mayBeTooNew(error)) {
-      remedy = files.useNewerVersion();
-    } else if (error instanceof DamageException && !closed) {
-      remedy = "start the node again; the database will be rebuilt from the log";
-      try {
-        files.markForRebuild();
-      } catch (IOException notMarked) {
-        remedy = "stop the node, delete this directory, and start the node again";
-        error.addSuppressed(notMarked);
-      }
+    String problem = files + ": " + error.getMessage() + "; ";
+    IOException failure;
+    if (closed) { // A restore may have replaced it, so the failure says nothing about the replica.
+      failure = new IOException(files + " is closed", error);
+    } else if (files.mayBeTooNew(error)) {
+      failure = unavailable(problem + files.useNewerVersion(), error);
+    } else if (error instanceof DamageException damage) {
+      failure = new IOException(problem + markForRebuild(damage), damage.asProof());
+    } else {
+      failure = unavailable(problem + FILES_ARE_KEPT, error);
     }
-    String sentence = files + ": " + error.getMessage() + "; " + remedy;
-    broken = sentence;
-    return new UncheckedIOException(new IOException(sentence, error));
+    broken = failure;
+    return new UncheckedIOException(failure);
+  }
+
+  private static IOException unavailable(String message, @Nullable Throwable cause) {
+    return new IOException(message, new UnavailableStateException(message, cause));
+  }
+
+  /** Returns the consequence, for a message. */
+  private String markForRebuild(DamageException damage) {
+    try {
+      files.markForRebuild();
+      return "the database will be rebuilt";
+    } catch (IOException notMarked) {
+      damage.addSuppressed(notMarked);
+      return "unless the replica is repaired, stop the node, and delete this directory";
+    }
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.github.skywalker.machine.rocksdb;
 
+import java.io.File;
 import java.io.IOException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -14,6 +16,16 @@ final class RocksFailure extends IOException {
   /** RocksDB has no status of its own for a lock that is held. These are its texts. */
   private static final Pattern LOCKED = Pattern.compile("lock file|lock hold by");
 
+  /** RocksDB also reports corruption if the system has refused a call while it loads tables. */
+  private static final Pattern REFUSED_CALL =
+      Pattern.compile("IO error|Memory limit|Not implemented");
+
+  private static final Pattern MISSING = Pattern.compile("No such file|cannot find the file");
+
+  /** Finds the directory of a table or a manifest in a message. */
+  private static final Pattern NEEDED_FILE =
+      Pattern.compile(": ((?:(?!: ).)+?)/(?:\\d+\\.sst|MANIFEST-\\d+)");
+
   /** The statuses of RocksDB, by what the caller may do next. */
   enum Kind {
     /** Flushes or compactions are behind. The call can be repeated. */
@@ -22,11 +34,10 @@ final class RocksFailure extends IOException {
     DISK_FULL,
     /** The database is open elsewhere. */
     IN_USE,
-    /** The path of the database or its engine cannot be used. The files may be intact. */
-    UNREACHABLE,
+
     /** The files have a feature that this version of RocksDB lacks. They may be intact. */
     UNSUPPORTED,
-    /** The database must be opened again. */
+    /** The database must be opened again. The files may be intact. */
     OTHER
   }
 
@@ -41,12 +52,26 @@ final class RocksFailure extends IOException {
   static IOException translate(RocksDBException failure) {
     Status status = failure.getStatus();
     String message = String.valueOf(failure.getMessage());
-    if (status != null && status.getCode() == Status.Code.Corruption) {
+    if (status != null && provesDamage(status, message)) {
       IOException damage = new DamageException(message);
       damage.initCause(failure);
       return damage;
     }
     return new RocksFailure(status == null ? Kind.OTHER : kind(status, message), message, failure);
+  }
+
+  private static boolean provesDamage(Status status, String message) {
+    return switch (status.getCode()) {
+      case Corruption -> !REFUSED_CALL.matcher(message).find() || lacksFile(message);
+      case IOError -> lacksFile(message);
+      default -> false;
+    };
+  }
+
+  /** A file is lost only if its directory is still there. */
+  private static boolean lacksFile(String message) {
+    Matcher file = NEEDED_FILE.matcher(message);
+    return MISSING.matcher(message).find() && file.find() && new File(file.group(1)).isDirectory();
   }
 
   private static Kind kind(Status status, String message) {

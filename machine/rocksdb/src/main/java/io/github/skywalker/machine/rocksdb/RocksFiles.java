@@ -55,9 +55,10 @@ final class RocksFiles {
     try {
       this.db = RocksDB.open(options, nativePath.toString());
     } catch (RocksDBException failure) {
+      IOException translated = RocksFailure.translate(failure); // Needs the native path.
       options.close();
       nativePath.close();
-      throw RocksFailure.translate(failure);
+      throw translated;
     }
     this.guard = new RocksGuard(directory);
     this.space = new SpaceControl(db, volume, isAmple);

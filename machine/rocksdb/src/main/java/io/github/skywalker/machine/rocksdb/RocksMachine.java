@@ -306,7 +306,10 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   public final void discardStoredState() throws IOException {
     commits.lock.lock();
     try {
-      if (executedUpTo() > 0 || database.isIncomplete() || database.db().writer.isStopping()) {
+      if (executedUpTo() > 0
+          || database.isIncomplete()
+          || !database.isUsable()
+          || database.db().writer.isStopping()) {
         use(database.clear());
         commits.onCleared(database);
       }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +42,25 @@ final class SnapshotQuery implements CapturedQuery, KeyValueReader {
   }
 
   private void requireState() {
-    if (!database.isUsable() || database.db().writer.isStopping()) {
-      throw new NodeException(
-          Status.UNAVAILABLE,
-          database + " was closed or replaced, or has failed, during the query");
+    try {
+      database.requireUsable();
+    } catch (UncheckedIOException unusable) {
+      throw lostState(unusable);
     }
+    if (database.db().writer.isStopping()) {
+      throw lostState(null);
+    }
+  }
+
+  private NodeException lostState(@Nullable Exception cause) {
+    NodeException lost =
+        new NodeException(
+            Status.UNAVAILABLE,
+            database
+                + " was closed or replaced, or has failed, during the query"
+                + (cause == null ? "" : ": " + cause.getMessage()));
+    lost.initCause(cause);
+    return lost;
   }
 
   @Override

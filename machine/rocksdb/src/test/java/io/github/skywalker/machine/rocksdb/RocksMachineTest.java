@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.StateDigest;
@@ -461,6 +462,9 @@ class RocksMachineTest {
     Exception halt = assertThrows(UncheckedIOException.class, () -> machine.run(careless));
 
     assertTrue(halt.getMessage().contains("will be rebuilt"), halt::getMessage);
+    assertTrue(DamagedStateException.isCauseOf(halt));
+    assertTrue(DamagedStateException.isCauseOf(assertThrows(Exception.class, machine::state)));
+    assertTrue(DamagedStateException.isCauseOf(assertThrows(Exception.class, machine::digest)));
     restart();
     assertEquals(0, machine.executedUpTo());
     assertEquals("[]", machine.state());

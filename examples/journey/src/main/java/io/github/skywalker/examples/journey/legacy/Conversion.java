@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.legacy;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.machine.rocksdb.DamageException;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.iq80.leveldb.DBFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,10 @@ public final class Conversion {
 
   /** The engine in Java can fail while it compacts a database that has just been opened. */
   private static final int ATTEMPTS = 3;
+
+  private static final Pattern SHORTAGE =
+      Pattern.compile(
+          "Too many open files|allocate memory|OutOfMemory|[Dd]enied|not permitted|No space left");
 
   private final Path old;
 
@@ -73,7 +79,7 @@ public final class Conversion {
         throw new IOException(
             "The database " + old + " is in use; stop the other server", unreadable);
       }
-      throw new DamageException(unreadable.toString());
+      throw explain(unreadable);
     }
     try (reader) {
       long instance = reader.instance();
@@ -91,8 +97,17 @@ public final class Conversion {
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
     } catch (RuntimeException unreadable) {
-      throw new DamageException(unreadable.toString());
+      throw explain(unreadable);
     }
+  }
+
+  /** Neither engine has a type of exception for damage. */
+  private IOException explain(Exception unreadable) {
+    return Throwables.getCausalChain(unreadable).stream()
+            .anyMatch(cause -> SHORTAGE.matcher(cause.toString()).find())
+        ? new IOException(
+            "The database " + old + " is kept, but cannot be read: " + unreadable, unreadable)
+        : new DamageException(unreadable.toString());
   }
 
   /** The Java port has no message for a lock that its own process holds. */

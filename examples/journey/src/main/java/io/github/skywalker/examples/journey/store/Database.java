@@ -66,6 +66,9 @@ public final class Database implements StateMachine, AutoCloseable {
   /** Whether the files must be replaced even if they are empty, because their use has ended. */
   private volatile boolean isDiscarding;
 
+  /** Guarded by {@code lock}. */
+  private boolean isClosed;
+
   /** Opens a database with a cache of the given size. */
   Database(Path directory, int group, int groups, long cacheBytes) throws IOException {
     this.group = group;
@@ -346,6 +349,11 @@ public final class Database implements StateMachine, AutoCloseable {
     return disk().isUsable();
   }
 
+  /** Throws the failure that has made the database unusable. */
+  void requireUsable() {
+    disk().requireUsable();
+  }
+
   /** Returns a batch of the keys that are expired by the local clock. */
   List<byte[]> expiredKeys(int database) throws IOException {
     return query(database, () -> new AllKeys(keys).expired(keys.now()));
@@ -397,7 +405,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
-            change(
+            replace(
                 () -> {
                   if (RocksDatabase.isCheckpoint(directory)) {
                     records = recordsOf(disk().restore(directory));
@@ -515,9 +523,20 @@ public final class Database implements StateMachine, AutoCloseable {
    * read nor stored.
    */
   private void change(Modification modification) throws IOException {
+    replace(
+        () -> {
+          disk().requireUsable();
+          modification.run();
+        });
+  }
+
+  /** Like {@link #change}, but also for a database that has failed. */
+  private void replace(Modification modification) throws IOException {
     lock.lock();
     try {
-      disk().requireUsable();
+      if (isClosed) {
+        throw new IOException(this + " is closed");
+      }
       modification.run();
       summary = keys.summary();
     } catch (UncheckedIOException failure) {
@@ -550,6 +569,7 @@ public final class Database implements StateMachine, AutoCloseable {
         change(this::commit);
       }
     } finally {
+      isClosed = true;
       disk().close();
       lock.unlock();
     }

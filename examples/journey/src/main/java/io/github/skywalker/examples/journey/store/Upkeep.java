@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.store;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Usage;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
@@ -107,6 +109,7 @@ public final class Upkeep implements AutoCloseable {
         boolean hasMore = false;
         long now = System.nanoTime();
         try {
+          hosted.forEach(this::reportFailure);
           if (now - flushedAt > FLUSH_NANOS) {
             flushedAt = now;
             flush();
@@ -129,6 +132,17 @@ public final class Upkeep implements AutoCloseable {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Reads of clients bypass the node, so it would learn of a failed database only at the next
+   * write. The exception of this read makes it repair or reopen the replica.
+   */
+  private void reportFailure(int group, Database database) {
+    if (!database.isUsable()) {
+      var unused =
+          node.read(group, ReadConsistency.LOCAL, Executors.callable(database::requireUsable));
     }
   }
 

@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.legacy.Conversion;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.util.Releases;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,24 @@ class ConversionTest {
     }
     try (Replica replica = open("group-0")) {
       assertEquals(0, replica.database.executedUpTo());
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
+      assertConverted(replica);
+    }
+  }
+
+  @Test
+  void aLackOfOpenFilesOnlyDelaysTheConversion() throws IOException {
+    Iq80DBFactory exhausted =
+        new Iq80DBFactory() {
+          @Override
+          public DB open(File path, Options options) throws IOException {
+            throw new IOException(path + ": Too many open files");
+          }
+        };
+    try (Replica replica = open("group-0")) {
+      assertThrows(
+          IOException.class,
+          () -> DatabaseDirectory.convert(new Conversion(old), exhausted, replica.database));
       DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertConverted(replica);
     }

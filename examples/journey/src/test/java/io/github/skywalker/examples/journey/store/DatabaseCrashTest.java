@@ -85,7 +85,7 @@ class DatabaseCrashTest {
         file.write(new byte[8]);
       }
       IOException refused = assertThrows(IOException.class, () -> live.transferTo(live, directory));
-      assertTrue(refused.getMessage().contains("rebuilt from the log"), refused::getMessage);
+      assertTrue(refused.getMessage().contains("will be rebuilt"), refused::getMessage);
       live.restart();
       assertEquals(0, live.database.executedUpTo());
     }
@@ -99,7 +99,7 @@ class DatabaseCrashTest {
       replica.digest();
       return replica;
     } catch (IOException found) {
-      assertTrue(found.getMessage().contains("rebuilt from the log"), found::getMessage);
+      assertTrue(found.getMessage().contains("will be rebuilt"), found::getMessage);
       if (replica != null) {
         replica.close();
       }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.DataCommands;
@@ -153,7 +154,7 @@ class DatabaseTest {
     try (Database database = openDamaged()) {
 
       IOException damage = assertThrows(IOException.class, () -> get(database, bytes("k3")));
-      assertTrue(damage.getMessage().contains("rebuilt from the log"), damage.getMessage());
+      assertTrue(damage.getMessage().contains("will be rebuilt"), damage.getMessage());
       assertThrows(
           IOException.class,
           () -> get(database, bytes("k4")),
@@ -185,10 +186,33 @@ class DatabaseTest {
     Database database = openDamaged();
 
     IOException damage = assertThrows(IOException.class, () -> get(database, bytes("k3")));
-    assertEquals(damage.getMessage(), reasonOfRestore(database));
-    assertEquals(damage.getMessage(), reasonOfRestore(database));
+    assertEquals(
+        damage.getMessage(), assertThrows(IOException.class, database::flush).getMessage());
+    assertEquals(
+        damage.getMessage(), assertThrows(IOException.class, database::flush).getMessage());
+
     database.close();
     assertEquals(database + " is closed", reasonOfRestore(database));
+  }
+
+  @Test
+  void aDamagedDatabaseGivesProofAndLoadsACheckpoint() throws Exception {
+    fill(10);
+    Path checkpoint = Files.createDirectory(directory.resolve("checkpoint"));
+    try (Database intact = open();
+        var snapshot = intact.checkpoint().orElseThrow().capture()) {
+      snapshot.writeTo(checkpoint);
+    }
+    try (Database database = openDamaged()) {
+      assertTrue(
+          DamagedStateException.isCauseOf(
+              assertThrows(IOException.class, () -> get(database, bytes("k3")))));
+
+      database.checkpoint().orElseThrow().restore(20, checkpoint);
+
+      execute(database, 21, set("k3", "v"));
+      assertEquals(21, database.executedUpTo());
+    }
   }
 
   /** Opens the database with an additional file, in which the value of k3 is damaged. */

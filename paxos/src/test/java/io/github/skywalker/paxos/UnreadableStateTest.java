@@ -1,0 +1,230 @@
+package io.github.skywalker.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.CapturedQuery;
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** One machine of a managed group fails in a call that executes no command. */
+@VirtualTime
+final class UnreadableStateTest {
+
+  enum Call {
+    QUERY,
+    CAPTURE_QUERY,
+    ANSWER,
+    READ,
+    CAPTURE_DIGEST,
+    DIGEST,
+    CAPTURE,
+    WRITE,
+    RESTORE
+  }
+
+  private ManagedCluster cluster;
+  private int group;
+  private int commands;
+  private int machinesOfVictim;
+  private Call failing;
+
+  /** The exception of the next such call at the victim; null once it was thrown. */
+  private RuntimeException fault;
+
+  private final class Counter implements QueryMachine, StreamCheckpoint {
+    private final boolean isVictim;
+    private byte count;
+
+    Counter(boolean isVictim) {
+      this.isVictim = isVictim;
+      machinesOfVictim += isVictim ? 1 : 0;
+    }
+
+    private byte[] read(Call call, byte state) {
+      if (isVictim) {
+        failIn(call);
+      }
+      return new byte[] {state};
+    }
+
+    @Override
+    public byte[] execute(Execution execution) {
+      return new byte[] {++count};
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return read(Call.QUERY, count);
+    }
+
+    @Override
+    public Optional<CapturedQuery> captureQuery(byte[] question) {
+      byte held = read(Call.CAPTURE_QUERY, count)[0];
+      if (failing != Call.ANSWER) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new CapturedQuery() {
+            @Override
+            public byte[] answer() {
+              return read(Call.ANSWER, held);
+            }
+
+            @Override
+            public void close() {}
+          });
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      byte held = read(Call.CAPTURE_DIGEST, count)[0];
+      return Optional.of(() -> read(Call.DIGEST, held));
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      byte held = read(Call.CAPTURE, count)[0];
+      return out -> out.write(read(Call.WRITE, held));
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) throws IOException {
+      count = read(Call.RESTORE, in.readByte())[0];
+    }
+  }
+
+  private void failIn(Call call) {
+    RuntimeException cause = fault;
+    if (call == failing && cause != null) {
+      fault = null;
+      throw new IllegalStateException("A table cannot be read", cause);
+    }
+  }
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    for (int place = 0; place < 3; place++) {
+      boolean isVictim = place == 2;
+      cluster.managedOptions =
+          managed ->
+              managed.groupType(
+                  "counter", options -> options.machine(new Counter(isVictim)).digestInstances(1));
+      cluster.start(place);
+    }
+    victim().ready().join();
+    cluster.awaitSettled(2, layout -> layout.nodes().size() == 3);
+    group = cluster.catalog(2).createGroup("g", "counter", 3).join();
+    cluster.awaitSettled(2, layout -> layout.group("g").isPresent());
+    count();
+    requireCount();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Node victim() {
+    return cluster.node(2);
+  }
+
+  private void count() {
+    assertEquals(Status.OK, cluster.node(0).propose(group, new byte[1]).join().status());
+    commands++;
+  }
+
+  private CompletableFuture<byte[]> query() {
+    return victim().query(group, new byte[0], ReadConsistency.LINEARIZABLE);
+  }
+
+  private void requireCount() {
+    Wait.seconds(60)
+        .ignoreException(RuntimeException.class)
+        .until(() -> victim().report(group).state() == State.SERVING);
+    assertEquals(commands, query().join()[0]);
+  }
+
+  private void provoke(Call call, RuntimeException thrown) throws IOException {
+    failing = call;
+    fault = thrown;
+    switch (call) {
+      case QUERY, CAPTURE_QUERY, ANSWER -> {
+        var unused = query();
+      }
+      case READ -> {
+        var unused =
+            victim().read(group, ReadConsistency.LOCAL, Executors.callable(() -> failIn(call)));
+      }
+      case CAPTURE_DIGEST, DIGEST ->
+          Wait.seconds(30)
+              .until(
+                  () -> {
+                    count();
+                    return fault == null;
+                  });
+      case CAPTURE, WRITE -> {
+        var unused = victim().control().local().checkpoint(group);
+      }
+      case RESTORE -> {
+        victim().control().local().checkpoint(group).join();
+        cluster.stop(2);
+        machinesOfVictim = 0;
+        cluster.start(2);
+      }
+    }
+    Wait.seconds(30).until(() -> fault == null);
+  }
+
+  private void requireNoRepair() {
+    assertTrue(victim().statistics().repairs().begun().values().stream().allMatch(n -> n == 0));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void proofOfDamageStartsARepair(Call call) throws IOException {
+    provoke(call, new DamagedStateException("wrong checksum"));
+
+    Wait.seconds(60).until(() -> machinesOfVictim == 2);
+    requireCount();
+    assertEquals(1, victim().statistics().repairs().begun().get(RepairCause.DAMAGED_FILE));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"QUERY", "READ", "DIGEST", "WRITE"})
+  void anotherExceptionFailsOnlyItsCall(Call call) throws IOException {
+    provoke(call, new IllegalArgumentException("a bug"));
+
+    count();
+    requireCount();
+    assertEquals(1, machinesOfVictim);
+    requireNoRepair();
+  }
+}
