@@ -207,8 +207,13 @@ public record NodeStatistics(
    *
    * @param begun the number of repairs that have begun for each cause; contains every cause
    * @param rebuilding the number of replicas that are being rebuilt now
+   * @param disputed the number of replicas whose group has a {@link Dispute}
    */
-  public record Repairs(Map<RepairCause, Long> begun, int rebuilding) {
+  public record Repairs(Map<RepairCause, Long> begun, int rebuilding, int disputed) {
+    /** Creates the numbers of a node without disputes. */
+    public Repairs(Map<RepairCause, Long> begun, int rebuilding) {
+      this(begun, rebuilding, 0);
+    }
 
     /** Copies the map, and adds the causes that it lacks. */
     public Repairs {

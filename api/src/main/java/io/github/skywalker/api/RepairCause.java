@@ -5,10 +5,13 @@ public enum RepairCause {
   /** A file of a machine, a feed or a checkpoint is damaged. */
   DAMAGED_FILE,
 
-  /** A machine has thrown at a command that another replica has executed. */
+  /**
+   * A machine has thrown at a command that another replica has executed, and an operator has
+   * {@linkplain ClusterControl#resolveDispute named} that one.
+   */
   FAILED_MACHINE,
 
-  /** The digest of the state differs from that of a majority. */
+  /** An operator has named another state in a {@link Dispute}. */
   DIFFERENT_STATE,
 
   /** An operator has skipped a command that the machines or the checkpoints had reached. */

@@ -233,8 +233,9 @@ public interface StateMachine {
    *
    * <p>If the digests of two nodes differ, the machine is not deterministic, or a node has lost a
    * part of its state. Each node logs an error with the group, the instance and the nodes, and
-   * calls {@link NodeObserver#statesDiffer}. The group continues. A replica that differs from a
-   * majority with the same code is {@linkplain RepairCause repaired}.
+   * calls {@link NodeObserver#statesDiffer}. The group then has a {@link Dispute}: all states are
+   * kept, and a minority serves nothing until an operator decides. So releases that run side by
+   * side must compute the same digest.
    *
    * <p>Default: empty, for a machine whose state is not compared.
    *

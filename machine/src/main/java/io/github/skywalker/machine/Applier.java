@@ -69,7 +69,7 @@ public final class Applier {
    */
   private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
 
-  /** The machines for {@link #restart}. */
+  /** Machines that have not been called yet. */
   public static final class MachineSet {
     private final StateMachines machines;
     private final List<StateMachine> inOrderOfOptions;
@@ -77,6 +77,19 @@ public final class Applier {
     private MachineSet(StateMachines machines, List<StateMachine> inOrderOfOptions) {
       this.machines = machines;
       this.inOrderOfOptions = inOrderOfOptions;
+    }
+
+    /** Returns the last instance that every machine has executed. */
+    public long leastExecuted() {
+      return machines.leastExecuted();
+    }
+
+    /**
+     * Returns whether all machines have stored the state of an instance, also one that must load a
+     * checkpoint for its feed.
+     */
+    public boolean hasStored(long instance) {
+      return machines.hasStored(instance);
     }
 
     /** Whether no machine has executed anything. */
@@ -756,20 +769,9 @@ public final class Applier {
     return machines.hasCheckpoints();
   }
 
-  /**
-   * Returns the last instance that every machine had executed when this applier was created. Must
-   * be called before the first value is added.
-   */
-  public long leastExecuted() {
-    return machines.leastExecuted();
-  }
-
-  /**
-   * Returns whether all machines have stored the state of an instance, also one that must load a
-   * checkpoint for its feed. Must be called before the first value is added.
-   */
-  public boolean hasStored(long instance) {
-    return machines.hasStored(instance);
+  /** Returns the first machines. Must be called before the first value is added. */
+  public MachineSet firstMachines() {
+    return new MachineSet(machines, inOrderOfOptions);
   }
 
   /**

@@ -167,12 +167,12 @@ final class StateMachines {
     return machines.keySet().equals(former.machines.keySet());
   }
 
-  /** See {@link Applier#leastExecuted}. */
+  /** See {@link Applier.MachineSet#leastExecuted}. */
   long leastExecuted() {
     return Collections.min(executedUpTo.values());
   }
 
-  /** See {@link Applier#hasStored}. */
+  /** See {@link Applier.MachineSet#hasStored}. */
   boolean hasStored(long instance) {
     return machines.keySet().stream()
         .allMatch(

@@ -100,7 +100,7 @@ final class StateComparisonTest {
   }
 
   @Test
-  void aMachineThatIsNotDeterministicIsReportedAndRepaired() throws Exception {
+  void aMachineThatIsNotDeterministicIsReportedAndReplacedByADecision() throws Exception {
     try (TestCluster cluster = cluster()) {
       SecondMachine first = new SecondMachine();
       SecondMachine differing = new SecondMachine(" on node 3");
@@ -120,6 +120,9 @@ final class StateComparisonTest {
                           && line.contains("group 0 after instance ")
                           && line.contains("nodes [3] differ from them")),
           lines::toString);
+      await(() -> cluster.node(3).report(0).state() == GroupReport.State.DISPUTED);
+      assertTrue(cluster.node(3).health().isReady());
+      assertEquals(Status.OK, cluster.node(2).control().resolveDispute(0, 1).join().status());
       await(() -> cluster.node(3).statistics().repairs().begun().get(DIFFERENT_STATE) == 1);
       await(() -> cluster.node(3).report(0).state() == GroupReport.State.SERVING);
       await(() -> differing.executed.equals(first.executed));

@@ -22,7 +22,7 @@ final class StaticRepairTest {
   @TempDir Path directory;
 
   @Test
-  void twoMembersKeepVotingAndEachNeedsOneRestart() throws Exception {
+  void twoMembersKeepVotingAndTakeTheOtherStateOnlyByADecision() throws Exception {
     List<String> told = new CopyOnWriteArrayList<>();
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
       cluster.groupOptions = group -> group.onHalt((id, reason) -> told.add(reason));
@@ -36,6 +36,15 @@ final class StaticRepairTest {
 
       Wait.seconds(30).until(() -> told.size() == 2 && cluster.node(3).isMaster(0));
       assertEquals(Status.OK, cluster.propose(3, "after").status());
+      assertEquals(State.WAITING, cluster.node(1).report(0).state());
+      assertEquals(Status.CONFLICT, cluster.node(3).control().resolveDispute(0, 1).join().status());
+      assertEquals(Status.OK, cluster.node(3).control().resolveDispute(0, 3).join().status());
+      Wait.seconds(30)
+          .until(
+              () ->
+                  cluster.node(1).report(0).needsRestart()
+                      && cluster.node(2).report(0).needsRestart());
+
       for (int id = 1; id <= 2; id++) {
         GroupReport report = cluster.node(id).report(0);
         assertEquals(
@@ -48,7 +57,8 @@ final class StaticRepairTest {
         cluster.start(id, again).ready().join();
         Wait.seconds(30).until(() -> List.copyOf(again.executed), List.of("bad", "after")::equals);
       }
-      assertEquals(2, told.stream().filter(reason -> reason.contains("restart the node")).count());
+      assertEquals(
+          2, told.stream().filter(reason -> reason.contains("resolve-dispute 0 3")).count());
     }
   }
 }

@@ -162,7 +162,7 @@ public final class CheckpointFetcher {
       return;
     }
     boolean busy = staged != null && (isSealing || node == from || !isStalled);
-    if (busy || !group.needs(offer.getName().getInstance())) {
+    if (busy || !group.accepts(node) || !group.needs(offer.getName().getInstance())) {
       return;
     }
     endTransfer();
@@ -273,6 +273,10 @@ public final class CheckpointFetcher {
     CheckpointManifest manifest = into.manifest();
     long total = manifest == null ? 0 : manifest.totalBytes();
     setProgress(new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total));
+    if (!group.accepts(from)) {
+      endTransfer();
+      return;
+    }
     if (into.isComplete()) {
       seal(into);
       return;

@@ -13,6 +13,9 @@ public interface CheckpointReceiver {
   /** Returns whether a checkpoint of this instance would advance or repair the replica. */
   boolean needs(long instance);
 
+  /** Returns whether the state of a peer may replace that of the replica now. Rules H8, K2. */
+  boolean accepts(int peer);
+
   /** The membership that the group was founded with; without members if it is not known yet. */
   Membership founding();
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import com.google.common.collect.Iterables;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
@@ -8,6 +9,7 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
@@ -24,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,7 @@ public final class CheckpointScheduler {
 
   private final GroupOptions options;
   private final LogHint hint;
+  private final Supplier<LifeView> life;
   private final GroupCheckpoints kept;
   private final Replica replica;
   private final Applier applier;
@@ -129,7 +133,9 @@ public final class CheckpointScheduler {
       LogCleaner cleaner,
       CheckpointPins inUse,
       LogHint hint,
+      Supplier<LifeView> life,
       long seed) {
+    this.life = life;
     this.hint = hint;
     this.options = context.options();
     this.kept = kept;
@@ -192,9 +198,9 @@ public final class CheckpointScheduler {
     long copied = kept.copiedBytes();
     boolean due =
         at - countsFrom >= share * options.checkpointInstancesAfter(copied)
-            || bytes >= share * options.checkpointBytesAfter(copied)
-            || spaceNeeded;
-    if (due || !asked.isEmpty()) {
+            || bytes >= share * options.checkpointBytesAfter(copied);
+    // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
+    if ((due && !life.get().isInDispute()) || spaceNeeded || !asked.isEmpty()) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
       if (point != null) {
         take(point.image, point.lastChecksum);
@@ -340,7 +346,7 @@ public final class CheckpointScheduler {
     if (replica.haltReason() != null) {
       return "the group has halted on this node: " + replica.haltReason();
     }
-    if (applier.isStopped()) {
+    if (applier.isStopped() || life.get().isWaiting()) {
       return "its machines have stopped on this node";
     }
     if (kept.isDamaged()) {
@@ -434,14 +440,18 @@ public final class CheckpointScheduler {
    * needed, only the newest checkpoint remains: without the log after it, an older one is useless.
    */
   private void tidy() {
+    boolean keepsLog = life.get().isInDispute() && !spaceNeeded; // Rule H8.
+    long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
     try {
-      kept.keep(spaceNeeded ? 1 : options.keptCheckpoints(), inUse::mustKeep);
+      kept.keep(
+          spaceNeeded ? 1 : options.keptCheckpoints(),
+          each -> each == oldest || inUse.mustKeep(each));
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
     }
     if (spaceNeeded) {
       cleaner.cleanAll();
-    } else {
+    } else if (!keepsLog) {
       cleaner.clean();
     }
   }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ public final class CheckpointSender {
   private final Network network;
   private final int maxPieceBytes;
   private final SentFileCheck check;
+  private final BooleanSupplier mayOffer;
   private final boolean isWitness;
   private final IntPredicate needsNoMachines;
   private @Nullable Sent last;
@@ -63,11 +65,13 @@ public final class CheckpointSender {
       Network network,
       int maxPieceBytes,
       SentFileCheck check,
+      BooleanSupplier mayOffer,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     this.isWitness = isWitness;
     this.needsNoMachines = needsNoMachines;
     this.check = check;
+    this.mayOffer = mayOffer;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
     this.network = network;
@@ -83,8 +87,8 @@ public final class CheckpointSender {
     try {
       Sent sent = readFor(node, newest);
       CheckpointOffer.Builder offer = CheckpointOffer.newBuilder();
-      // Rule W4. An offer without a name still tells that the instance is deleted (Rule V3).
-      if (!isWitness || needsNoMachines.test(node)) {
+      // Rules W4, H8. An offer without a name still tells that the instance is deleted (Rule V3).
+      if ((!isWitness && mayOffer.getAsBoolean()) || needsNoMachines.test(node)) {
         offer.setName(name(sent)).setManifestBytes(sent.bytes.length);
       }
       if (checkpoints.instances().contains(from)) {

@@ -10,6 +10,7 @@ import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -37,6 +38,7 @@ public final class CheckpointTransport {
   /**
    * Makes the part of a group that sends its checkpoints to other nodes.
    *
+   * @param mayOffer whether other replicas may get the state of the machines now
    * @param isWitness whether this replica has no machines
    * @param needsNoMachines whether the replica on another node has none
    */
@@ -44,6 +46,7 @@ public final class CheckpointTransport {
       GroupCheckpoints kept,
       CheckpointPins inUse,
       Consumer<Damage> repair,
+      BooleanSupplier mayOffer,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     return new CheckpointSender(
@@ -52,6 +55,7 @@ public final class CheckpointTransport {
         network,
         options.maxFrameBytes() / 2,
         new SentFileCheck(kept, repair),
+        mayOffer,
         isWitness,
         needsNoMachines);
   }

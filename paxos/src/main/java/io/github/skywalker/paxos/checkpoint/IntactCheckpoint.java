@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
@@ -45,8 +46,15 @@ public final class IntactCheckpoint {
      * immutable files, which it had in use, and which are verified in the background. Rule O2.
      */
     MUTABLE,
+    ALL;
 
-    ALL
+    /** Returns how machines with an intact stored state use the checkpoint of an instance. */
+    public static Use by(Applier.MachineSet machines, long instance) {
+      if (machines.leastExecuted() >= instance) {
+        return BUILT_IN;
+      }
+      return machines.hasStored(instance) ? MUTABLE : ALL;
+    }
   }
 
   private IntactCheckpoint() {}

@@ -6,6 +6,7 @@ import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
@@ -36,6 +37,7 @@ import io.github.skywalker.paxos.time.TimeReset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 /** Carries out the calls of an operator on this node. Thread: any. */
 @SuppressWarnings("InlineMeSuggester")
 public final class LocalControl implements NodeControl {
+
+  private static final String NO_STATE = "a witness has no state of the group. Use a full member";
 
   private final Node node;
   private final NodeOptions options;
@@ -306,6 +310,25 @@ public final class LocalControl implements NodeControl {
   CompletableFuture<ControlResult> skipCommand(
       int group, long instance, int command, Set<Integer> down) {
     return inGroup(group, found -> found.failedCommands().skip(instance, command, down));
+  }
+
+  /* Disputes. */
+
+  CompletableFuture<Optional<Dispute>> dispute(int group) {
+    Group found = groups.getUnlessClosed(group);
+    if (found == null) {
+      return failed(groups.notOpen(group));
+    }
+    return found.isWitness() ? failed(NO_STATE) : completedFuture(found.disputes().describe());
+  }
+
+  CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
+    return inGroup(
+        group,
+        found ->
+            found.isWitness()
+                ? completedFuture(ControlResult.of(Status.INVALID_NODE, NO_STATE))
+                : found.disputes().resolve(nodeId));
   }
 
   /** Makes a call in a group, or refuses it if the group is not open. */

@@ -75,6 +75,9 @@ final class LogPieces {
 
   /** Returns an instance that no replica had exceeded when the call began. */
   private static CompletableFuture<Long> lastExecuted(Group group) {
+    if (group.life().view().isOutvoted()) { // It serves no barrier.
+      return CompletableFuture.completedFuture(group.applier().reachedUpTo());
+    }
     return group.life().view().isWaiting()
         ? group.failedCommands().lastForBackup()
         : group.reads().libraryBarrier(null).thenApply(applied -> group.applier().reachedUpTo());
@@ -83,7 +86,10 @@ final class LogPieces {
   /** The tables of stopped machines may have been cleared. */
   private static boolean mayHaveMessages(Group group) {
     FeedState feed = group.applier().feed();
-    return !feed.sent().isEmpty() || !feed.received().isEmpty() || group.applier().isStopped();
+    return !feed.sent().isEmpty()
+        || !feed.received().isEmpty()
+        || group.applier().isStopped()
+        || group.life().view().isWaiting();
   }
 
   private static byte[] piece(Group group, long after, long upTo, long readable, int maxBytes)

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
@@ -188,6 +189,16 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   public CompletableFuture<ControlResult> skipCommand(
       int group, long instance, int command, Set<Integer> down) {
     return local.skipCommand(group, instance, command, down);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Dispute>> dispute(int group) {
+    return local.dispute(group);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
+    return local.resolveDispute(group, nodeId);
   }
 
   /* Requests of this node. */

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDecided whether the first set contains a majority of the members, so that the other
  *     nodes can be named as the ones that differ
  * @param versions the versions of the code on the nodes; empty if all have the same
- * @param loaded the nodes that may have a wrong state and have loaded a checkpoint since their
- *     start
+ * @param loaded the nodes that have loaded a checkpoint since their start
  */
 record Difference(
     int machine,
@@ -71,8 +70,8 @@ record Difference(
     SortedSet<Integer> loaded = new TreeSet<>();
     for (NodeDigests each : all) {
       if (each.digests().containsKey(machine)) {
-        versions.put(each.node(), each.application() + ", Skywalker " + each.library());
-        if (each.hasLoaded() && !(isDecided && nodes.get(0).contains(each.node()))) {
+        versions.put(each.node(), each.release());
+        if (each.hasLoaded()) {
           loaded.add(each.node());
         }
       }
@@ -109,11 +108,7 @@ record Difference(
       text.append("These nodes have equal states: ").append(nodes).append(". None is a majority.");
     }
     if (!versions.isEmpty()) {
-      text.append(" The nodes run different versions of the code: ")
-          .append(versions)
-          .append(". The digests of different versions may differ although no node has a fault, so")
-          .append(" wait for a comparison of nodes with the same version.");
-      return text.toString();
+      text.append(" The nodes run different versions of the code: ").append(versions).append('.');
     }
     if (!loaded.isEmpty()) {
       text.append(" Nodes ")
@@ -124,11 +119,9 @@ record Difference(
     }
     text.append(
         " A machine may depend only on its values, not on clocks, random numbers or the order of a"
-            + " hash table. Correct the machine. "
-            + (isDecided
-                ? "The replicas that differ repair themselves if they can; see their logs."
-                : "Then decide which state is right, and replace the other nodes by new nodes, with"
-                    + " \"skywalker replace-member\" or control().changeEverywhere."));
+            + " hash table. A majority can be wrong too, so all states are kept. Correct the"
+            + " machine, see \"skywalker dispute GROUP\", and name the right state with \"skywalker"
+            + " resolve-dispute GROUP NODE\".");
     return text.toString();
   }
 }

@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos.digest;
 
+import io.github.skywalker.paxos.life.Evidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,31 +28,19 @@ final class GroupDigests {
   /** Whether this node is computing digests. */
   private boolean isComputing;
 
-  private StateComparison.Outvoted outvoted = (instance, majority) -> {};
+  private Consumer<Evidence> listener = found -> {};
 
   boolean isComputing() {
     return isComputing;
   }
 
-  void beginComputing(StateComparison.Outvoted listener) {
+  void beginComputing(Consumer<Evidence> ofReplica) {
     isComputing = true;
-    outvoted = listener;
+    listener = ofReplica;
   }
 
   void endComputing() {
     isComputing = false;
-  }
-
-  /** The digests of different versions of the code may differ although no node has a fault. */
-  void tellIfOutvoted(int self, long instance) {
-    Map<Integer, NodeDigests> all = digests.get(instance);
-    Difference found = all == null ? null : Difference.find(all.values(), members);
-    if (found != null
-        && found.isDecided()
-        && found.versions().isEmpty()
-        && found.suspects().contains(self)) {
-      outvoted.at(instance, List.copyOf(found.nodes().get(0)));
-    }
   }
 
   /**
@@ -69,11 +59,18 @@ final class GroupDigests {
     if (all == null) {
       return false; // The node is too far behind for a comparison.
     }
-    boolean differs = Difference.find(all.values(), members) != null;
-    if (!differs && reported != null && all.keySet().containsAll(reported.suspects())) {
+    Difference found = Difference.find(all.values(), members);
+    if (found != null) {
+      listener.accept(
+          new Evidence(
+              added.instance(),
+              found.machine(),
+              List.copyOf(members),
+              all.values().stream().flatMap(each -> each.of(found.machine()).stream()).toList()));
+    } else if (reported != null && all.keySet().containsAll(reported.suspects())) {
       reported = null;
     }
-    return differs;
+    return found != null;
   }
 
   /**

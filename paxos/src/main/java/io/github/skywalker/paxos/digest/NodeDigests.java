@@ -1,9 +1,12 @@
 package io.github.skywalker.paxos.digest;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.proto.MachineDigest;
 import io.github.skywalker.proto.StateDigests;
 import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -14,6 +17,7 @@ import java.util.TreeMap;
  * @param application identifies the code of the machines; see {@link ApplicationVersion}
  * @param library the version of the library
  * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
+ * @param round see {@link Evidence.Digest#round}
  */
 record NodeDigests(
     int node,
@@ -21,7 +25,8 @@ record NodeDigests(
     SortedMap<Integer, ByteString> digests,
     String application,
     String library,
-    boolean hasLoaded) {
+    boolean hasLoaded,
+    int round) {
 
   NodeDigests {
     digests = Collections.unmodifiableSortedMap(new TreeMap<>(digests));
@@ -36,7 +41,26 @@ record NodeDigests(
         digests,
         message.getApplication(),
         message.getLibrary(),
-        message.getLoadedCheckpoint());
+        message.getLoadedCheckpoint(),
+        message.getRound());
+  }
+
+  /** Identifies the code of the machines and of the library. */
+  String release() {
+    return (application.isEmpty() ? "" : application + ", ") + "Skywalker " + library;
+  }
+
+  /** Returns the digest of one machine; empty if this node has computed none. */
+  Optional<Evidence.Digest> of(int machine) {
+    return Optional.ofNullable(digests.get(machine))
+        .map(
+            digest ->
+                new Evidence.Digest(
+                    node,
+                    HexFormat.of().formatHex(digest.toByteArray()),
+                    release(),
+                    hasLoaded,
+                    round));
   }
 
   StateDigests write() {
@@ -45,7 +69,8 @@ record NodeDigests(
             .setInstance(instance)
             .setApplication(application)
             .setLibrary(library)
-            .setLoadedCheckpoint(hasLoaded);
+            .setLoadedCheckpoint(hasLoaded)
+            .setRound(round);
     digests.forEach(
         (machine, digest) ->
             message.addMachines(MachineDigest.newBuilder().setMachine(machine).setDigest(digest)));

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StateDigests;
 import io.github.skywalker.util.Clock;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,20 +58,16 @@ public final class StateComparison {
    * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
    * @param members the present members of the group
    * @param hosts the ids of all nodes that are known to host the group
-   * @param outvoted is told if this state differs from that of a majority with the same code
+   * @param round see {@link Evidence.Digest#round}
+   * @param listener is told each difference at once, and must not block. Rule H8.
    */
   public record Source(
       List<Class<?>> machines,
       boolean hasLoaded,
+      int round,
       Set<Member> members,
       Set<Integer> hosts,
-      Outvoted outvoted) {}
-
-  /** Receives the news that the state of this node is the wrong one. Rule H2. */
-  public interface Outvoted {
-    /** Called with the nodes whose states were equal after the instance. Thread: any. */
-    void at(long instance, List<Integer> majority);
-  }
+      Consumer<Evidence> listener) {}
 
   private final int node;
   private final Network network;
@@ -132,7 +130,7 @@ public final class StateComparison {
     if (states.isEmpty()) {
       return;
     }
-    begin(group, source.outvoted);
+    begin(group, source.listener);
     computing
         .apply(group)
         .execute(
@@ -148,8 +146,8 @@ public final class StateComparison {
             });
   }
 
-  private synchronized void begin(int group, Outvoted outvoted) {
-    groups.computeIfAbsent(group, unused -> new GroupDigests()).beginComputing(outvoted);
+  private synchronized void begin(int group, Consumer<Evidence> listener) {
+    groups.computeIfAbsent(group, unused -> new GroupDigests()).beginComputing(listener);
   }
 
   private synchronized void end(int group) {
@@ -190,7 +188,13 @@ public final class StateComparison {
     source.machines.forEach(machine -> code.add(ApplicationVersion.of(machine)));
     NodeDigests own =
         new NodeDigests(
-            node, instance, digests, String.join(", ", code), Version.CURRENT, source.hasLoaded);
+            node,
+            instance,
+            digests,
+            String.join(", ", code),
+            Version.CURRENT,
+            source.hasLoaded,
+            source.round);
     Envelope message = Envelope.newBuilder().setGroup(group).setStateDigests(own.write()).build();
     for (int host : source.hosts) {
       if (host != node) {
@@ -244,9 +248,6 @@ public final class StateComparison {
             Difference difference = known == null ? null : known.report(instance);
             if (difference != null) {
               news.put(group, difference);
-            }
-            if (known != null) {
-              known.tellIfOutvoted(node, instance);
             }
           });
     }

@@ -32,7 +32,11 @@ public interface WatchedGroups {
     /** Returns the place of a static group, which is null if it is not open. */
     public static Place ofStatic(@Nullable Group group) {
       return new Place(
-          group == null || group.life().view().isRebuilding() ? null : group, group == null, null);
+          group == null || group.life().view().isRebuilding() || group.life().view().isOutvoted()
+              ? null
+              : group,
+          group == null,
+          null);
     }
   }
 

@@ -163,7 +163,7 @@ public final class FailedCommands {
                 + " upgrade, and restart the nodes of the group");
       } else {
         long next = group.view().chosenUpTo() + 1; // Before the survey: Rule K3.
-        group.survey().ask(answers -> decide(failure, answers, next));
+        group.survey().askBeforeSkip(answers -> decide(failure, answers, next));
       }
     }
 
@@ -209,9 +209,9 @@ public final class FailedCommands {
             Status.CONFLICT,
             "the nodes "
                 + executed
-                + " have executed the command, or have failed at another one. So the fault is one"
-                + " of single replicas, and the command is not skipped. These replicas fetch"
-                + " the state of another one, or need a corrected machine");
+                + " have executed the command, or have failed at another one. So the command is not"
+                + " skipped. If the state of such a node is right, name it in \"resolve-dispute\"."
+                + " Otherwise stop these nodes, and name them as down");
       }
       List<Integer> behind = nodes(replicas, each -> each.state() == State.BEHIND);
       if (!behind.isEmpty()) {

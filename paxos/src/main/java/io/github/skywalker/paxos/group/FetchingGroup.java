@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -15,14 +16,25 @@ import java.util.function.Supplier;
  * Thread: any.
  *
  * @param core steps the core on the group loop
+ * @param hasReplayed whether the machines have executed the log that the replica had at its start
  */
 record FetchingGroup(
-    int id, Supplier<GroupView> view, Consumer<Event> core, LifeLoop life, Grants grants)
+    int id,
+    Supplier<GroupView> view,
+    Consumer<Event> core,
+    LifeLoop life,
+    BooleanSupplier hasReplayed,
+    Grants grants)
     implements CheckpointReceiver {
 
   @Override
   public boolean needs(long instance) {
     return instance > view.get().chosenUpTo() || repairs(instance);
+  }
+
+  @Override
+  public boolean accepts(int peer) {
+    return life.view().acceptsStateOf(peer) && hasReplayed.getAsBoolean();
   }
 
   private boolean repairs(long instance) {

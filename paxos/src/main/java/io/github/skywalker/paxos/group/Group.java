@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Life;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
@@ -90,6 +91,7 @@ public final class Group {
       Replica replica,
       @Nullable GroupCheckpoints kept,
       Skips skips,
+      DisputeState dispute,
       NodeServices services) {
     NodeResources resources = services.resources();
     LogStore store = resources.storage().log();
@@ -109,7 +111,8 @@ public final class Group {
             resources.loops().logHandoffOf(id),
             this::logFailed);
     this.life =
-        new LifeLoop(new Life(setup(), skips), context.loop(), this::situation, this::carryOut);
+        new LifeLoop(
+            new Life(setup(), skips, dispute), context.loop(), this::situation, this::carryOut);
     this.proposals = createProposals();
     MachineResults results = new MachineResults(options, services, this, life, proposals);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
@@ -275,18 +278,31 @@ public final class Group {
             cleaner,
             inUse,
             new Hint(),
+            life::view,
             resources.world().seed()),
         cleaner,
         transport.sender(
             kept,
             inUse,
             this::damaged,
+            () -> life.view().offersState(),
             isWitness(),
             node -> id() != Catalog.GROUP && services.peers().grants().isWitness(node)),
         transport.fetcher(
-            new FetchingGroup(id(), this::view, this::post, life, services.peers().grants()),
+            new FetchingGroup(
+                id(), this::view, this::post, life, this::hasReplayed, services.peers().grants()),
             kept,
             context.options().retryPeriod().toNanos()));
+  }
+
+  /**
+   * A checkpoint must not take the machines past a command of their own log at which they throw. On
+   * a full disk, they may be unable to execute that log. Rule K2.
+   */
+  private boolean hasReplayed() {
+    return applier.appliedUpTo() >= life.view().replayUpTo()
+        || life.view().isRebuilding()
+        || services.resources().storage().log().isDiskNearlyFull();
   }
 
   private final class Hint implements LogHint {
@@ -389,11 +405,12 @@ public final class Group {
   /**
    * Closes the machines, and creates new ones. Call it only while {@link LifeView#needsMachines}.
    *
+   * @param keepsFiles whether the new machines get the files of the former ones
    * @param create creates the machines and the listeners, on a thread that may block
    * @return completed when the life of the replica has the result
    */
-  public CompletableFuture<Void> createMachines(Callable<GroupOptions> create) {
-    return Objects.requireNonNull(rebuild).createMachines(create);
+  public CompletableFuture<Void> createMachines(boolean keepsFiles, Callable<GroupOptions> create) {
+    return Objects.requireNonNull(rebuild).createMachines(keepsFiles, create);
   }
 
   /** Returns a new scan of the immutable files; empty if there are none. */
@@ -411,10 +428,14 @@ public final class Group {
   /** Answers the request of another node for a checkpoint. Thread: the loop for transfers. */
   public void offerCheckpoint(int node, long instance) {
     GroupCheckpointing parts = checkpointing;
-    if (parts != null && instance > 0) {
+    if (parts != null && instance > 0 && life.view().offersState()) {
       parts.sending().offer(node, instance);
       context.loop().execute(() -> parts.checkpoints().takeFrom(instance));
     }
+  }
+
+  public Disputes disputes() {
+    return new Disputes(context, life, survey, roles().full(), services.canRepair() ? kept : null);
   }
 
   public FailedCommands failedCommands() {

@@ -4,7 +4,6 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RepairCause;
-import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
@@ -14,6 +13,7 @@ import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
@@ -142,7 +142,8 @@ public final class GroupOpener {
             services.limits().elections());
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
-    Group opened = new Group(group, replica, kept, skips, services);
+    DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
+    Group opened = new Group(group, replica, kept, skips, dispute, services);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
       opened.applier().resumeFeed(!kept.isLoading() && !kept.isDamaged() && !returns);
@@ -287,13 +288,6 @@ public final class GroupOpener {
     opened.groupLoop().learnAgain(losses);
   }
 
-  private static IntactCheckpoint.Use useOf(Applier machines, long instance) {
-    if (machines.leastExecuted() >= instance) {
-      return IntactCheckpoint.Use.BUILT_IN;
-    }
-    return machines.hasStored(instance) ? IntactCheckpoint.Use.MUTABLE : IntactCheckpoint.Use.ALL;
-  }
-
   /**
    * Starts the replica from the newest intact checkpoint, if there is one.
    *
@@ -317,7 +311,10 @@ public final class GroupOpener {
             kept,
             opened.applier().skips(),
             Math.max(leastCheckpoint, store.cleanedUpTo(group.id())),
-            instance -> trusted ? useOf(opened.applier(), instance) : IntactCheckpoint.Use.ALL,
+            instance ->
+                trusted
+                    ? IntactCheckpoint.Use.by(opened.applier().firstMachines(), instance)
+                    : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     String mark = kept.damagedFile();
     StateFault fault =

@@ -61,6 +61,11 @@ public final class GroupShutdown {
     life.use(this::stopMachines);
   }
 
+  /** Whether the files of the group are deleted, or may belong to a later replica. */
+  synchronized boolean isRemoved() {
+    return isEnding;
+  }
+
   /** Whether all groups of the node halt, for a reason that the node has logged. */
   boolean nodeLeaves() {
     return results.nodeLeaves();

@@ -133,6 +133,11 @@ final class LifeEffects implements LifeEffect.Handler {
     groupLoop.post(new Event.Retire(ignored, effect.node(), deadline));
   }
 
+  @Override
+  public void keepLog() {
+    groupLoop.post(new Event.WriteHint());
+  }
+
   /* Other replicas. */
 
   @Override
@@ -179,6 +184,18 @@ final class LifeEffects implements LifeEffect.Handler {
 
   @Override
   public void startMachines(LifeEffect.StartMachines effect) {
-    steps().startMachines(effect.ticket());
+    steps().startMachines(effect);
+  }
+
+  @Override
+  public void storeDispute() {
+    if (steps != null) {
+      steps.storeDispute();
+    }
+  }
+
+  @Override
+  public void unmark(LifeEffect.Unmark effect) {
+    steps().unmark(effect.ticket());
   }
 }

@@ -189,7 +189,9 @@ final class MachineResults implements ApplyListener {
 
   @Override
   public void machineFailed(MachineFailure failure) {
-    noteFailure(failure.instance(), failure.thrown());
+    MachineFailure last = life.view().failure();
+    boolean isLogged = last != null && last.describe().equals(failure.describe());
+    noteFailure(failure.instance(), isLogged ? null : failure.thrown());
     life.stepAtOnce(new LifeEvent.MachineFailed(failure)); // Its callers get the reason next.
   }
 

@@ -239,6 +239,7 @@ public final class ReadOnlyGroup implements GroupMembers {
         group.applicationWatch().blocked(),
         Version.CURRENT,
         life.state(),
-        life.needsRestart());
+        life.needsRestart(),
+        Optional.ofNullable(life.dispute().describe()));
   }
 }

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.MachineLife;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: group loop, unless a method says otherwise.
  */
 final class RebuildSteps {
+
+  private static final long STORE_PAUSE_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
@@ -105,6 +108,46 @@ final class RebuildSteps {
             });
   }
 
+  /** Repeats a failed write, because a restart must not end the dispute. */
+  void storeDispute() {
+    context
+        .checkpointLoop()
+        .execute(
+            () -> {
+              LifeView now = life.view();
+              try {
+                if (!shutdown.isRemoved()) {
+                  StoredDispute.write(kept, now.dispute());
+                }
+              } catch (IOException failed) {
+                log.warn(
+                    "Group {}: its dispute cannot be stored yet: {}", group, failed.toString());
+                if (!now.hasEnded()) {
+                  context
+                      .loop()
+                      .execute(
+                          () ->
+                              context
+                                  .loop()
+                                  .at(
+                                      context.clock().nanos() + STORE_PAUSE_NANOS,
+                                      this::storeDispute));
+                }
+              }
+            });
+  }
+
+  void unmark(long ticket) {
+    new Task(ticket)
+        .lastIfAwaited(
+            context.checkpointLoop(),
+            () -> {
+              if (kept.isDamaged()) {
+                kept.forgetDamage();
+              }
+            });
+  }
+
   void deleteState(LifeEffect.DeleteState effect) {
     Task task = new Task(effect.ticket());
     if (effect.discardsMachines() && life.awaits(task.ticket)) {
@@ -139,7 +182,7 @@ final class RebuildSteps {
   /* The machines. */
 
   /** See {@link Group#createMachines}. Thread: any. */
-  CompletableFuture<Void> createMachines(Callable<GroupOptions> create) {
+  CompletableFuture<Void> createMachines(boolean keepsFiles, Callable<GroupOptions> create) {
     Task task = new Task(LifeEvent.CreationFailed::new);
     return shutdown.replaceMachines(
         () -> {
@@ -151,48 +194,56 @@ final class RebuildSteps {
                 shutdown.use(machines);
                 machines.requireNew();
                 options = next;
-                task.end(new LifeEvent.MachinesCreated());
+                task.end(new LifeEvent.MachinesCreated(keepsFiles));
               });
           return task.done;
         });
   }
 
-  void startMachines(long ticket) {
-    Task task = new Task(ticket);
+  void startMachines(LifeEffect.StartMachines effect) {
+    Task task = new Task(effect.ticket());
     Skips skips = applier.skips();
     task.withMachines(
         opening,
         () -> {
           MachineSet machines = applier.prepare(options.machines());
-          task.run(context.checkpointLoop(), () -> findCheckpoint(task, machines, skips));
+          task.run(context.checkpointLoop(), () -> findCheckpoint(task, effect, machines, skips));
         });
   }
 
   /** Thread: checkpoint loop. */
-  private void findCheckpoint(Task task, MachineSet machines, Skips skips) throws IOException {
+  private void findCheckpoint(
+      Task task, LifeEffect.StartMachines effect, MachineSet machines, Skips skips)
+      throws IOException {
     if (!life.awaits(task.ticket)) {
       task.done.complete(null);
       return;
     }
+    boolean isTrusted = effect.keepsFiles() && !kept.isLoading(); // Rule C6.
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,
             skips,
             logBeginsAfter(),
-            instance -> IntactCheckpoint.Use.ALL,
+            instance ->
+                isTrusted ? IntactCheckpoint.Use.by(machines, instance) : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     StateFault fault = found == null ? null : found.fault();
     if (fault != null) {
       task.end(new LifeEvent.StateUnusable(task.ticket, fault));
       return;
-    } else if (found == null && !machines.isEmpty()) {
+    } else if (found == null && !machines.isEmpty() && !isTrusted) {
       throw new IOException(
           "the machines have the state of the former ones, and there is no checkpoint to replace"
               + " it. GroupType.removed must delete the files of the machines");
     } else if (found == null) {
       kept.noteLoaded();
     }
-    task.run(context.loop(), () -> restart(task, machines, found == null ? null : found.image()));
+    task.run(
+        context.loop(),
+        () ->
+            restart(
+                task, machines, found == null ? null : found.image(), isTrusted, effect.upTo()));
   }
 
   /** Thread: any. */
@@ -201,7 +252,8 @@ final class RebuildSteps {
         groupLoop.coveredUpTo(), services.resources().storage().log().cleanedUpTo(group));
   }
 
-  private void restart(Task task, MachineSet machines, @Nullable GroupImage image)
+  private void restart(
+      Task task, MachineSet machines, @Nullable GroupImage image, boolean isTrusted, long upTo)
       throws IOException {
     long last = groupLoop.view().chosenUpTo();
     // A checkpoint of another node that is not installed yet begins this step again.
@@ -228,9 +280,10 @@ final class RebuildSteps {
     applier.restart(machines, () -> life.awaits(task.ticket));
     applier.inOrder(() -> task.done.complete(null));
     if (image != null) {
-      checkpoints.load(image.instance(), state.time(), false);
+      checkpoints.load(image.instance(), state.time(), isTrusted);
     }
-    applier.inOrder(() -> life.post(done));
+    Runnable stopped = () -> {}; // The life learns of the cause in another way.
+    applier.inOrder(() -> applier.whenApplied(upTo, () -> life.post(done), stopped));
     applier.replay(state, last);
     groupLoop.tellReadable();
     outcomes.renewListeners(options);

@@ -8,12 +8,14 @@ import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.Survey;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.proto.CheckpointWanted;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the other replicas of a group how far their machines have come, and answers their questions.
- * The answers also carry the skipped commands. Rules K2, K4.
+ * The answers also carry the skipped commands. Questions and answers spread a dispute and its
+ * decision. Rules K2, K4, H8.
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
@@ -66,6 +69,7 @@ public final class ReplicaSurvey {
 
   /** Asks the members and followers, and passes on their answers by node id. */
   void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
+
     ask(this::runningReplicas, then);
   }
 
@@ -73,12 +77,39 @@ public final class ReplicaSurvey {
   void ask(
       Supplier<? extends Collection<Integer>> nodes,
       Consumer<SortedMap<Integer, MachinesTold>> then) {
+    ask(nodes, false, then);
+  }
+
+  /** Like {@link #ask(Consumer)}, and no replica tries its failed command for a time. Rule K3. */
+  void askBeforeSkip(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    life.step(new LifeEvent.SkipPlanned());
+    ask(this::runningReplicas, true, then);
+  }
+
+  /** Makes a survey if another replica has carried out other decisions. Thread: any. */
+  public void compareRound(int round) {
+    if (!context.isWitness() && round != life.view().dispute().decision().round()) {
+      context.loop().execute(() -> ask(answers -> {}));
+    }
+  }
+
+  private void ask(
+      Supplier<? extends Collection<Integer>> nodes,
+      boolean plansSkip,
+      Consumer<SortedMap<Integer, MachinesTold>> then) {
+
     long pause = Math.min(context.options().retryPeriod().toNanos(), PATIENCE_NANOS);
     inquiries.ask(
         nodes,
         (node, id) ->
             send(
-                node, Envelope.newBuilder().setMachinesAsked(MachinesAsked.newBuilder().setId(id))),
+                node,
+                Envelope.newBuilder()
+                    .setMachinesAsked(
+                        MachinesAsked.newBuilder()
+                            .setId(id)
+                            .setPlansSkip(plansSkip)
+                            .setDispute(DisputeCodec.write(life.view().dispute())))),
         Inquiries.Timing.repeated(PATIENCE_NANOS, pause),
         result -> then.accept(result.answers()));
   }
@@ -107,7 +138,10 @@ public final class ReplicaSurvey {
   static Survey.Answer read(MachinesTold answer) {
     Survey.Machines machines =
         switch (answer.getState()) {
-          case RUNNING -> Survey.Machines.RUNNING;
+          case RUNNING ->
+              answer.getDispute().getStanding() == DisputeRecord.Standing.OUTVOTED
+                  ? Survey.Machines.OUTVOTED
+                  : Survey.Machines.RUNNING;
           case FAILED -> Survey.Machines.FAILED;
           case HALTED -> Survey.Machines.ENDED;
           case OUTDATED, UNRECOGNIZED -> Survey.Machines.OUTDATED;
@@ -118,7 +152,7 @@ public final class ReplicaSurvey {
         answer.getChosenUpTo(),
         answer.getFailedAt(),
         answer.getMayDelete(),
-        answer.getInDispute());
+        answer.getDispute().hasEvidence());
   }
 
   /**
@@ -167,8 +201,15 @@ public final class ReplicaSurvey {
   public void received(int node, Envelope message, Executor mailbox)
       throws MalformedMessageException {
     if (message.hasMachinesAsked()) {
-      long id = message.getMachinesAsked().getId();
-      send(node, Envelope.newBuilder().setMachinesTold(describe().setId(id)));
+      MachinesAsked question = message.getMachinesAsked();
+      mailbox.execute(
+          () -> {
+            learn(question.getDispute());
+            if (question.getPlansSkip()) {
+              life.step(new LifeEvent.SkipPlanned());
+            }
+            send(node, Envelope.newBuilder().setMachinesTold(describe().setId(question.getId())));
+          });
       return;
     }
     MachinesTold answer = message.getMachinesTold();
@@ -176,8 +217,16 @@ public final class ReplicaSurvey {
     mailbox.execute(
         () -> {
           learning.run();
+          learn(answer.getDispute());
           inquiries.received(node, answer.getId(), answer);
         });
+  }
+
+  private void learn(DisputeRecord record) {
+    DisputeState its = DisputeCodec.read(record);
+    if (!context.isWitness() && !its.equals(DisputeState.NONE)) {
+      life.step(new LifeEvent.DisputeLearned(its.decision(), its.evidence()));
+    }
   }
 
   /**
@@ -203,7 +252,7 @@ public final class ReplicaSurvey {
   }
 
   /** Describes this replica. Thread: any. */
-  private MachinesTold.Builder describe() {
+  MachinesTold.Builder describe() {
     // In this order, the applied instance counts only with the skips and the state it belongs to.
     LifeView before = life.view();
     MachinesTold.Builder state = MachinesTold.newBuilder().setAppliedUpTo(applier.appliedUpTo());
@@ -213,7 +262,8 @@ public final class ReplicaSurvey {
         .setChosenUpTo(chosenUpTo)
         .setSkips(ByteString.copyFrom(applier.skips().encode()))
         .setMayDelete(present.mayDelete())
-        .setInDispute(present.isInDispute());
+        .setDispute(DisputeCodec.write(present.dispute()))
+        .setIsRevocable(present.isRevocable());
 
     MachineFailure failure = present.failure();
     if (failure != null) {
@@ -223,7 +273,7 @@ public final class ReplicaSurvey {
           .addAllCommands(failure.numbers())
           .setDetail(failure.problem());
     }
-    return present.isStopped()
+    return present.isStopped() && !present.isOutvoted()
         ? state
             .setState(
                 present.stopReason() != null

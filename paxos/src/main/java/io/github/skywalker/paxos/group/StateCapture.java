@@ -5,8 +5,8 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
-import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,8 +57,16 @@ final class StateCapture {
     if (instance % options.digestInstances() != 0 || !comparison.isReady(options.id())) {
       return;
     }
+    DisputeState dispute = life.view().dispute();
+    if (dispute.isOverruled()) {
+      return;
+    }
     try {
-      comparison.compare(options.id(), instance, applier.captureDigests(), source(applier));
+      comparison.compare(
+          options.id(),
+          instance,
+          applier.captureDigests(),
+          source(applier, dispute.decision().round()));
     } catch (IOException | RuntimeException | Error fault) {
       MemoryAlarm.check(fault);
       log.warn(
@@ -71,7 +79,7 @@ final class StateCapture {
     }
   }
 
-  private StateComparison.Source source(Applier applier) {
+  private StateComparison.Source source(Applier applier, int round) {
     GroupView now = group.get();
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
@@ -80,11 +88,11 @@ final class StateCapture {
       code.add(machine.getClass());
     }
     return new StateComparison.Source(
-        code, hasLoaded, now.membership().members(), hosts, this::outvoted);
-  }
-
-  /** Thread: any. */
-  private void outvoted(long instance, List<Integer> majority) {
-    life.post(new LifeEvent.FaultFound(StateFault.ofDigest(instance, majority), instance));
+        code,
+        hasLoaded,
+        round,
+        now.membership().members(),
+        hosts,
+        found -> life.post(new LifeEvent.Compared(found)));
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.life;
 
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.machine.MachineFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,17 +8,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The wait of a replica at a command that has thrown. The surveys show whether the fault is one of
- * the command, or one of this replica. Rules K1, K2.
+ * The wait of a replica at a command that has thrown. The surveys show whether another replica has
+ * executed the command. Rules K1, K2.
  */
 final class CommandWait {
 
   /** The time that running replicas get to reach the command, before the wait is reported. */
   private static final long PATIENCE_NANOS = 3_000_000_000L;
 
-  private final MachineFailure failure;
+  private MachineFailure failure;
   private final long since;
-  private final String reason;
+  private String reason;
 
   /** The first node that has reported that it has executed the instance; 0 if none has. */
   private int executor;
@@ -53,12 +54,26 @@ final class CommandWait {
             : ", or skip the command: see \"skywalker failed-command " + failure.group() + '"');
   }
 
+  /** Notes that an attempt has failed at the same instance, perhaps for another cause. */
+  void failedAgain(MachineFailure next) {
+    failure = next;
+    reason = next.describe() + advice(next, true);
+  }
+
   MachineFailure failure() {
     return failure;
   }
 
   String reason() {
-    return reason;
+    return executor == 0
+        ? reason
+        : describeDifference()
+            + ". This replica keeps its state. Remove the cause on this node, or give it the other"
+            + " state with \"skywalker resolve-dispute "
+            + failure.group()
+            + " "
+            + executor
+            + '"';
   }
 
   /** Whether the other replicas have had their chance to execute the command, and none has. */
@@ -91,17 +106,20 @@ final class CommandWait {
   }
 
   /**
-   * Returns whether the fault is one of this replica. The other node may have loaded a checkpoint
-   * in which the command is skipped, so this replica first learns all values of that node.
+   * Returns whether another replica has executed the command. The other node may have loaded a
+   * checkpoint in which the command is skipped, so this replica first learns all values of that
+   * node.
    */
-  boolean isOwnFault(Situation now) {
+  boolean isExecutedElsewhere(Situation now) {
     return executor != 0 && now.chosenUpTo() >= chosenByExecutor;
   }
 
-  String describeOwnFault() {
-    return failure.describe()
-        + "; "
-        + (executor == 0 ? "another node" : "node " + executor)
-        + " has executed this instance, so the fault is one of this replica";
+  /** Returns whether the machine has proof that its files are damaged. Rule H2. */
+  boolean provesDamage() {
+    return failure.thrown() != null && DamagedStateException.isCauseOf(failure.thrown());
+  }
+
+  String describeDifference() {
+    return failure.describe() + "; node " + executor + " has executed this instance";
   }
 }

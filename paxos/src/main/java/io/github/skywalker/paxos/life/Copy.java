@@ -38,6 +38,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
       return StateCondition.DISPUTED;
     }
     return switch (answer.machines()) {
+      case OUTVOTED -> StateCondition.DISPUTED;
       case RUNNING -> answer.mayDelete() ? StateCondition.FAULTY : StateCondition.INTACT;
       case FAILED -> StateCondition.WAITING;
       case OUTDATED -> StateCondition.FAULTY;

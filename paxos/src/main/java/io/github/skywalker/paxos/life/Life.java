@@ -13,39 +13,42 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one replica: an event in, effects out. Rules H1 to H7.
+ * The life of one replica: an event in, effects out. Rules H1 to H9.
  *
  * <pre>
- * OPENING --> SERVING &lt;--&gt; PAUSED               the core ceases to vote, or votes again
- *              |    ^
- *    a machine |    | the machines have loaded an intact state
- *       throws v    |
- *        WAITING --&gt; REBUILDING                   another replica has executed the command,
- *                     ^                           or it is skipped
- *                     +-- any state               damage, a different digest, a skip, no room
- *
- * any state --&gt; ENDED                             the core halts, or two repairs have failed
- *                                                 and the group needs no vote of this replica
+ * OPENING --> SERVING
+ * SERVING &lt;--&gt; PAUSED        the core ceases to vote, or votes again
+ * SERVING &lt;--&gt; WAITING       a machine throws, or new machines have executed the command
+ * SERVING &lt;--&gt; DISPUTED      a majority has another digest, or an operator names this state
+ * any state --> REBUILDING   damage, a skip, no room, or an operator names another state
+ * REBUILDING --> SERVING     the machines have loaded an intact state
+ * any state --> ENDED        the core halts
  * </pre>
  *
  * <p>Not thread-safe.
  */
 public final class Life {
 
+  /** No attempt begins for this time after the survey for a skip. */
+  private static final long SKIP_PAUSE_NANOS = 30_000_000_000L;
+
   private final Setup setup;
   private final Output out = new Output();
-  private final RepairAttempts attempts = new RepairAttempts();
+  private final Backoff backoff = new Backoff();
   private final Polls polls;
   private Skips skips;
+  private DisputeState dispute;
   private LifeView view;
 
   /* The core. */
   private boolean hasStarted;
+  private long replayUpTo;
   private Participation participation = Participation.VOTES;
   private @Nullable String whyNotVoting;
   private @Nullable String endReason;
 
-  /* The machines. They run if there is neither a wait nor a rebuild. */
+  /* The machines. They serve if there is neither a wait nor a rebuild. During a wait, the rebuild
+   * makes the attempts with the own state. */
   private @Nullable CommandWait wait;
   private @Nullable Rebuild rebuild;
   private @Nullable MachineFailure failure;
@@ -53,8 +56,11 @@ public final class Life {
   private boolean hasTold;
   private @Nullable String warning;
 
-  /** The states up to this instance were replaced, so their faults no longer count. */
-  private long replacedUpTo;
+  /** Whether the program has machines that may pass the failed command after a restart. */
+  private boolean mayPassAfterRestart;
+
+  /** Why the last attempt has failed; null if none has. */
+  private @Nullable String setback;
 
   /** The offer for which the state is deleted if the present survey allows it; null for none. */
   private LifeEvent.@Nullable RoomLacked claim;
@@ -64,7 +70,8 @@ public final class Life {
    *
    * @param skips the skipped commands that the replica has stored
    */
-  public Life(Setup setup, Skips skips) {
+  public Life(Setup setup, Skips skips, DisputeState dispute) {
+    this.dispute = dispute;
     this.setup = setup;
     this.polls = new Polls(setup, out);
     this.skips = skips;
@@ -102,7 +109,9 @@ public final class Life {
   }
 
   private void check() {
-    Invariant.check(wait == null || rebuild == null, "The replica waits and rebuilds at once");
+    Invariant.check(
+        wait == null || rebuild == null || rebuild.keepsFiles(),
+        "A waiting replica replaces its state");
     Invariant.check(
         failure == null || wait != null || rebuild != null, "A machine that has thrown serves");
     Invariant.check(
@@ -112,9 +121,9 @@ public final class Life {
   }
 
   private LifeView snapshot() {
-    String stopReason = rebuild != null ? rebuild.describe() : wait != null ? wait.reason() : null;
+    String stopReason = stopReason();
     State state = state();
-    boolean needsMachines = state == State.REBUILDING && isAt(Step.AWAITING_MACHINES);
+    boolean needsMachines = state != State.ENDED && isAt(Step.AWAITING_MACHINES);
     return new LifeView(
         state,
         hasStarted,
@@ -125,22 +134,39 @@ public final class Life {
         state == State.WAITING && wait != null && wait.failsOnMajority(),
         needsMachines,
         state == State.ENDED
-            || isAt(Step.GIVEN_UP)
+            || (wait != null && mayPassAfterRestart)
             || (needsMachines && setup.origin() != Setup.Origin.TYPE),
         state == State.REBUILDING && rebuild != null ? rebuild.wanted() : 0,
         claim != null,
         hasTold,
-        warning);
+        warning,
+        rebuild != null && rebuild.keepsFiles(),
+        state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
+        replayUpTo,
+        dispute);
+  }
+
+  private @Nullable String stopReason() {
+    String last =
+        setback == null ? "" : ". The last attempt has failed, and is repeated: " + setback;
+    if (wait != null) {
+      return wait.reason() + last;
+    } else if (rebuild != null) {
+      return rebuild.describe() + last;
+    }
+    return dispute.isOutvoted() ? dispute.describe() : null;
   }
 
   /** Rule H1. */
   private State state() {
     if (endReason != null) {
       return State.ENDED;
-    } else if (rebuild != null) {
-      return State.REBUILDING;
     } else if (wait != null) {
       return State.WAITING;
+    } else if (rebuild != null) {
+      return State.REBUILDING;
+    } else if (dispute.isOutvoted()) {
+      return State.DISPUTED;
     } else if (participation != Participation.VOTES) {
       return State.PAUSED;
     }
@@ -177,6 +203,13 @@ public final class Life {
     @Override
     public void started() {
       hasStarted = true;
+      replayUpTo = now.chosenUpTo();
+      if (dispute.isOpen()) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe())));
+      }
+      if (dispute.isOverruled()) {
+        overrule();
+      }
       proceed();
     }
 
@@ -193,6 +226,10 @@ public final class Life {
 
     @Override
     public void machineFailed(MachineFailure thrown) {
+      if (isAt(Step.LOADING) && wait != null && thrown.instance() <= wait.failure().instance()) {
+        failedAgain(thrown, thrown.instance() == wait.failure().instance());
+        return;
+      }
       if (isAt(Step.LOADING)) {
         complete(); // The answer of the load is still on its way.
       }
@@ -204,10 +241,41 @@ public final class Life {
       failure = thrown;
       failedAt = now.nanos();
       wait = new CommandWait(thrown, now);
-      if (now.hasFormat()) { // Rule K1.
+      if (!now.hasFormat()) { // Rule K1.
+        end(wait.reason());
+        return;
+      }
+      if (hasStarted && participation == Participation.VOTES) {
+        out.add(new LifeEffect.KeepLog());
+      }
+      if (setup.origin() == Setup.Origin.TYPE) { // Rule K2.
+        rebuild = Rebuild.ofOwnState(setup, out, thrown);
+        rebuild.pause(backoff.next());
+      }
+      proceed();
+    }
+
+    private void failedAgain(MachineFailure thrown, boolean isSameInstance) {
+      Rebuild attempts = Objects.requireNonNull(rebuild);
+      attempts.spoil();
+      if (isSameInstance) {
+        failure = thrown;
+        Objects.requireNonNull(wait).failedAgain(thrown);
+        setback = null;
+        attempts.pause(backoff.next());
         proceed();
       } else {
-        end(wait.reason());
+        retry(thrown.describe());
+      }
+    }
+
+    @Override
+    public void skipPlanned() {
+      if (wait != null && rebuild != null) {
+        out.add(new LifeEffect.StopMachines());
+        rebuild.spoil();
+        rebuild.pause(SKIP_PAUSE_NANOS);
+        proceed();
       }
     }
 
@@ -224,11 +292,7 @@ public final class Life {
     @Override
     public void faultFound(LifeEvent.FaultFound event) {
       StateFault fault = event.fault();
-      boolean isKnown = rebuild != null && rebuild.isMarked();
-      boolean isOfFormerState =
-          event.instance() <= replacedUpTo
-              || (event.instance() < Long.MAX_VALUE && (rebuild != null || wait != null));
-      if (isKnown || isOfFormerState) {
+      if (rebuild != null && rebuild.isMarked()) {
         return;
       }
       String obstacle = setup.whyNoFetch(now);
@@ -259,6 +323,7 @@ public final class Life {
         failure = null;
       }
       out.add(new LifeEffect.UseSkips(skips));
+      setDispute(dispute.without(skips));
       if (!isPassed || !hasStarted) {
         out.add(
             rebuild == null
@@ -275,25 +340,11 @@ public final class Life {
       if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) { // Rule K5.
         repair(StateFault.ofSkippedCheckpoint(instance));
         proceed();
-      } else if (wait != null) {
-        repairOwnFault(wait, true);
+      } else if (wait != null && setup.origin() == Setup.Origin.LIBRARY) {
+        end(wait.reason());
       } else {
         stateReceived(instance);
       }
-    }
-
-    private void repairOwnFault(CommandWait ended, boolean hasState) {
-      if (setup.origin() == Setup.Origin.LIBRARY) {
-        end(ended.describeOwnFault());
-        return;
-      }
-      Rebuild begun =
-          repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, ended.describeOwnFault()));
-      if (hasState) {
-        begun.adopted();
-        failure = null;
-      }
-      proceed();
     }
 
     @Override
@@ -303,6 +354,8 @@ public final class Life {
           && canDelete
           && now.hasFormat()
           && claim == null
+          && wait == null
+          && !dispute.isOpen()
           && (rebuild == null || isAt(Step.FETCHING))) {
         polls.begin();
         claim = event; // The answers of this replica show it before its own survey begins.
@@ -318,25 +371,84 @@ public final class Life {
       }
     }
 
+    /* Disputes. */
+
+    @Override
+    public void compared(LifeEvent.Compared event) {
+      if (now.hasFormat()) {
+        follow(dispute.compared(event.evidence(), setup.node(), skips));
+      } else {
+        warning =
+            "the states of the replicas differ, and the nodes cannot settle that in their present"
+                + " format. The log has the details";
+      }
+    }
+
+    @Override
+    public void disputeLearned(LifeEvent.DisputeLearned event) {
+      long waitsAt = wait == null ? 0 : wait.failure().instance();
+      follow(dispute.merged(event.decision(), event.evidence(), setup.node(), waitsAt, skips));
+    }
+
+    /** Rules H8, H9. */
+    private void follow(DisputeState next) {
+      DisputeState before = dispute;
+      if (before.isOverruled() && !next.isOverruled() && rebuild != null && rebuild.isRevocable()) {
+        rebuild.revoke();
+        proceed(); // The mark goes first, because a restart would otherwise fetch any state.
+      }
+      setDispute(next);
+      if (!hasStarted) {
+        return;
+      }
+      if (next.isOverruled() && !before.isOverruled()) {
+        overrule();
+        proceed();
+      } else if (next.isOpen() && (!before.isOpen() || next.standing() != before.standing())) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
+        stepBegan();
+      }
+    }
+
+    private void setDispute(DisputeState next) {
+      if (!next.equals(dispute)) {
+        dispute = next;
+        out.add(new LifeEffect.StoreDispute());
+      }
+    }
+
+    private void overrule() {
+      if (rebuild != null && rebuild.isMarked()) {
+        return;
+      }
+      Rebuild begun = repair(StateFault.ofDecision(dispute.decision(), wait != null));
+      failure = null;
+      if (!setup.hasCheckpoints()) { // No state can be copied, so new machines execute the log.
+        begun.spoilFiles();
+      }
+    }
+
     /* The rebuild. */
 
     /** Begins a rebuild, or adds a fault to the present one. */
     private Rebuild repair(StateFault fault) {
-      Rebuild present = rebuild;
+      Rebuild present = wait == null ? rebuild : null;
       boolean isNews = present == null || present.fault().cause() != fault.cause();
       if (present == null) {
-        attempts.begin(fault, now.nanos());
         present = new Rebuild(setup, out, fault);
         rebuild = present;
+        backoff.reset();
+        setback = null;
+        if (fault.isOfDecision() && hasStarted && wait == null && setup.hasCheckpoints()) {
+          present.preserveFirst();
+        }
       }
       present.add(fault);
       if (wait != null) {
         present.spoil();
         wait = null;
       }
-      if (attempts.areUsedUp()) { // Rule H7.
-        present.giveUp(fault.detail() + ". Two earlier repairs of this replica have failed", true);
-      } else if (isNews) {
+      if (isNews) {
         out.add(new LifeEffect.Report(fault));
       }
       return present;
@@ -359,7 +471,8 @@ public final class Life {
       if (wait != null
           || isAt(Step.FETCHING)
           || isAt(Step.AWAITING_MACHINES)
-          || isAt(Step.GIVEN_UP)) {
+          || isAt(Step.PAUSING)
+          || dispute.isOpen()) {
         polls.begin();
       }
       if (isAt(Step.AWAITING_MACHINES) && setup.origin() != Setup.Origin.TYPE) {
@@ -379,9 +492,9 @@ public final class Life {
     }
 
     @Override
-    public void machinesCreated() {
+    public void machinesCreated(LifeEvent.MachinesCreated event) {
       if (rebuild != null) {
-        rebuild.machinesCreated();
+        rebuild.machinesCreated(event.hasKeptFiles());
         if (isAt(Step.AWAITING_MACHINES)) {
           proceed();
         }
@@ -400,14 +513,15 @@ public final class Life {
       if (rebuild == null || !rebuild.awaits(ticket)) {
         return;
       }
+      boolean hasReplaced = isAt(setup.hasCheckpoints() ? Step.ADOPTING : Step.STORING);
       rebuild.done(skips, now);
-      if (rebuild.hasAdopted()) {
+      if (hasReplaced) {
         failure = null;
+        setDispute(dispute.replaced());
       }
-      if (rebuild.step() == Step.LOADING) {
+      if (rebuild.step() == Step.LOADING && wait == null) {
         failure = null;
         hasTold = false; // The machines may have brought new listeners.
-        replacedUpTo = now.chosenUpTo();
       }
       if (rebuild.step() == Step.COMPLETE) {
         complete();
@@ -418,7 +532,11 @@ public final class Life {
     private void complete() {
       StateFault fault = Objects.requireNonNull(rebuild).fault();
       rebuild = null;
-      attempts.complete(fault, now.nanos());
+      wait = null;
+      failure = null;
+      setback = null;
+      hasTold = false;
+      backoff.reset();
       out.add(new LifeEffect.Repaired(fault.cause()));
     }
 
@@ -436,8 +554,7 @@ public final class Life {
       if (rebuild == null || !rebuild.awaits(event.ticket())) {
         return;
       }
-      rebuild.add(event.fault());
-      if (rebuild.hasAdopted() && event.fault().isDefect()) {
+      if (repair(event.fault()).hasAdopted() && event.fault().isDefect()) {
         retry(event.fault().detail());
       } else {
         proceed();
@@ -446,17 +563,10 @@ public final class Life {
 
     /** Rule H7. */
     private void retry(String reason) {
-      attempts.fail(now.nanos());
-      if (attempts.areUsedUp()) {
-        Rebuild failed = Objects.requireNonNull(rebuild);
-        failed.giveUp(
-            failed.fault().detail()
-                + ", and two repairs of this replica have failed. The last one: "
-                + reason,
-            false);
-      } else {
-        out.add(new LifeEffect.Warn("a repair has failed, and is tried once more: " + reason));
-      }
+      setback = reason;
+      Objects.requireNonNull(rebuild).pause(backoff.next());
+      out.add(
+          new LifeEffect.Warn("its machines cannot start, and it tries again later: " + reason));
       proceed();
     }
 
@@ -465,6 +575,9 @@ public final class Life {
     @Override
     public void tick(long ticket) {
       polls.tick(ticket);
+      if (isAt(Step.PAUSING)) {
+        stepDone(ticket);
+      }
     }
 
     @Override
@@ -478,29 +591,43 @@ public final class Life {
       }
       if (wait != null) {
         wait.surveyed(survey, setup.node(), now);
-        if (wait.isOwnFault(now)) { // Rule K2.
-          repairOwnFault(wait, false);
+        if (!keepsWaiting(wait, survey)) {
           return;
-        } else if (wait.isConfirmed()) {
-          tell(wait.reason());
         }
-      } else if (rebuild != null
-          && isAt(Step.GIVEN_UP)
-          && Polls.runningMembers(survey, now).size() >= now.neededFullMembers()) {
-        end(rebuild.describe()); // Rule H7.
-        return;
       } else if (rebuild != null) {
-        if (isAt(Step.GIVEN_UP)) {
-          tell(rebuild.describe());
-        }
-        rebuild.ask(survey, now);
+        rebuild.ask(survey, dispute, now);
         polls.handOver(survey, now);
-      } else {
+      } else if (dispute.isOutvoted()) {
+        polls.handOver(survey, now);
+      } else if (!dispute.isOpen()) {
         polls.askForSmallerState(survey, now);
         polls.end();
         return;
       }
       polls.repeatLater(now);
+    }
+
+    /** Rule K2. The replica that has executed the command may be the faulty one. */
+    private boolean keepsWaiting(CommandWait present, Survey survey) {
+      boolean isExecuted = present.isExecutedElsewhere(now);
+      if (isExecuted && setup.origin() == Setup.Origin.LIBRARY) {
+        end(present.describeDifference());
+        return false;
+      }
+      if (isExecuted && present.provesDamage()) {
+        repair(StateFault.ofMachines(RepairCause.DAMAGED_FILE, present.describeDifference()));
+        proceed();
+        return false;
+      }
+      if (isExecuted) {
+        // After a failure in the replay, further restarts would only take a vote from the group.
+        mayPassAfterRestart = rebuild == null && present.failure().instance() > replayUpTo;
+        polls.handOver(survey, now);
+      }
+      if (isExecuted || present.isConfirmed()) {
+        tell(present.reason());
+      }
+      return true;
     }
 
     /** Rule H5. */

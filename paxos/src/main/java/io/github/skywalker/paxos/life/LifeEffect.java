@@ -52,7 +52,7 @@ public sealed interface LifeEffect {
     }
   }
 
-  /** The replica continues with a fault that it cannot repair. */
+  /** A fault lasts, and must be logged. */
   record Warn(String warning) implements LifeEffect {
     @Override
     public void to(Handler handler) {
@@ -153,11 +153,40 @@ public sealed interface LifeEffect {
     }
   }
 
+  /** Writes the {@link LifeView#dispute} to the disk, after the earlier effects. */
+  record StoreDispute() implements LifeEffect {
+    @Override
+    public void to(Handler handler) {
+      handler.storeDispute();
+    }
+  }
+
+  /** Deletes the mark of the checkpoints, because an operator has named this state. */
+  record Unmark(long ticket) implements LifeEffect {
+    @Override
+    public void to(Handler handler) {
+      handler.unmark(this);
+    }
+  }
+
+  /**
+   * The replica has failed at a command. The log must show that it is chosen, for the next start.
+   */
+  record KeepLog() implements LifeEffect {
+    @Override
+    public void to(Handler handler) {
+      handler.keepLog();
+    }
+  }
+
   /**
    * Passes the newest usable checkpoint and the log after it to the machines. {@link
    * LifeEvent.StepDone} follows at once, and again when they have loaded it.
+   *
+   * @param keepsFiles whether machines continue from the state that they have stored
+   * @param upTo the instance that they must also execute before the second answer; 0 for none
    */
-  record StartMachines(long ticket) implements LifeEffect {
+  record StartMachines(long ticket, boolean keepsFiles, long upTo) implements LifeEffect {
     @Override
     public void to(Handler handler) {
       handler.startMachines(this);
@@ -197,6 +226,12 @@ public sealed interface LifeEffect {
     void deleteState(DeleteState effect);
 
     void adopt(Adopt effect);
+
+    void storeDispute();
+
+    void unmark(Unmark effect);
+
+    void keepLog();
 
     void startMachines(StartMachines effect);
   }

@@ -51,17 +51,8 @@ public sealed interface LifeEvent {
     }
   }
 
-  /**
-   * A fault of the state was found.
-   *
-   * @param instance the last instance of the faulty state; {@link Long#MAX_VALUE} for the present
-   *     state
-   */
-  record FaultFound(StateFault fault, long instance) implements LifeEvent {
-    public FaultFound(StateFault fault) {
-      this(fault, Long.MAX_VALUE);
-    }
-
+  /** There is proof that the present state is faulty. */
+  record FaultFound(StateFault fault) implements LifeEvent {
     @Override
     public void to(Handler handler) {
       handler.faultFound(this);
@@ -117,11 +108,39 @@ public sealed interface LifeEvent {
     }
   }
 
-  /** The replica has new machines, which have not been called. */
-  record MachinesCreated() implements LifeEvent {
+  /**
+   * The replica has new machines, which have not been called.
+   *
+   * @param hasKeptFiles whether they use the files of the former ones
+   */
+  record MachinesCreated(boolean hasKeptFiles) implements LifeEvent {
     @Override
     public void to(Handler handler) {
-      handler.machinesCreated();
+      handler.machinesCreated(this);
+    }
+  }
+
+  /** This node has found different digests. */
+  record Compared(Evidence evidence) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.compared(this);
+    }
+  }
+
+  /** Another replica has told its part of a {@link DisputeState}, or an operator has decided. */
+  record DisputeLearned(Decision decision, @Nullable Evidence evidence) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.disputeLearned(this);
+    }
+  }
+
+  /** An operator is about to skip the failed command, so no attempt may execute it. Rule K3. */
+  record SkipPlanned() implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.skipPlanned();
     }
   }
 
@@ -195,7 +214,13 @@ public sealed interface LifeEvent {
 
     void spaceNeeded();
 
-    void machinesCreated();
+    void machinesCreated(MachinesCreated event);
+
+    void compared(Compared event);
+
+    void disputeLearned(DisputeLearned event);
+
+    void skipPlanned();
 
     void creationFailed(String reason);
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasStarted whether the replica was started; it can wait or rebuild before that
  * @param reason why the replica is not serving; null while it is opening or serving
- * @param stopReason why the machines are not called; null while they are. It outlasts the end.
+ * @param stopReason why the machines serve no request; null while they do. It outlasts the end.
  * @param failure the call of a machine that has failed, until the replica has another state
  * @param failedAt the time of that failure
  * @param failsOnMajority whether a majority of the members waits at the same instance
@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param mayDelete whether the replica is about to delete its state. Rule H5.
  * @param hasTold whether the listeners know that the replica serves nothing
  * @param warning describes a fault that cannot be repaired, with which the replica continues
+ * @param keepsFiles whether new machines must get the files of the former ones
+ * @param isRevocable whether an overruled state still exists, so that an operator can name it
+ * @param replayUpTo the last chosen instance that the log held at the start
  */
 public record LifeView(
     State state,
@@ -34,11 +37,18 @@ public record LifeView(
     long wantedInstance,
     boolean mayDelete,
     boolean hasTold,
-    @Nullable String warning) {
+    @Nullable String warning,
+    boolean keepsFiles,
+    boolean isRevocable,
+    long replayUpTo,
+    DisputeState dispute) {
 
   /** Returns whether the replica refuses all requests. Its released phase is then HALTED. */
   public boolean isStopped() {
-    return state == State.WAITING || state == State.REBUILDING || state == State.ENDED;
+    return state == State.WAITING
+        || state == State.REBUILDING
+        || state == State.ENDED
+        || isOutvoted();
   }
 
   /** Returns whether the replica takes requests. An opening one lets them wait. */
@@ -48,7 +58,22 @@ public record LifeView(
 
   /** Returns whether this state may be the only right one, because digests have differed. */
   public boolean isInDispute() {
+    return dispute.isOpen();
+  }
+
+  /** Returns whether the machines run, and serve nothing because a majority has another digest. */
+  public boolean isOutvoted() {
     return state == State.DISPUTED;
+  }
+
+  /** Returns whether other replicas may get the checkpoints of this one. Rule H8. */
+  public boolean offersState() {
+    return !dispute.isOpen() && !dispute.isOverruled();
+  }
+
+  /** Returns whether a checkpoint of a node may replace the state. Rules H8, K2. */
+  public boolean acceptsStateOf(int node) {
+    return !isWaiting() && dispute.acceptsStateOf(node);
   }
 
   public boolean isWaiting() {

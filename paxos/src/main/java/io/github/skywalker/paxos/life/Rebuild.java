@@ -1,16 +1,17 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Invariant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The one remedy for a fault of the state: the replica gets an intact state, and starts its
  * machines from it. Faults and results change the facts, and {@link #advance} derives the next step
- * from these. So a further fault can arrive at any step. Rules H3 to H6.
+ * from these. So a further fault can arrive at any step. The attempts of a waiting replica take the
+ * same steps, with its own state. Rules H3 to H7.
  */
 final class Rebuild {
 
@@ -21,18 +22,18 @@ final class Rebuild {
   enum Step {
     /** The replica is not started yet. */
     DEFERRED,
+    /** The last attempt has failed. */
+    PAUSING,
     PRESERVING,
     STORING,
+    UNMARKING,
     DELETING,
     FETCHING,
     ADOPTING,
     AWAITING_MACHINES,
     STARTING,
     LOADING,
-    COMPLETE,
-
-    /** Too many attempts have failed. The replica votes for as long as its group needs that. */
-    GIVEN_UP
+    COMPLETE
   }
 
   private enum Machines {
@@ -51,7 +52,9 @@ final class Rebuild {
   private Machines machines = Machines.STOPPED;
 
   /* The work that is left. */
+  private long pauseNanos;
   private boolean mustPreserve;
+  private boolean mustUnmark;
   private boolean mustKeepSuspect;
   private boolean mustMarkMachines;
   private String unstoredMark = "";
@@ -68,15 +71,37 @@ final class Rebuild {
 
   private int requests;
 
-  /** Why no further attempt is made; null while attempts are left. */
-  private @Nullable String givenUp;
+  /** Whether the machines continue from the state that they have stored, as after a restart. */
+  private boolean keepsFiles;
+
+  /** The instance that the machines must execute before the rebuild is complete; 0 for none. */
+  private long upTo;
 
   Rebuild(Setup setup, Output out, StateFault first) {
     this.setup = setup;
     this.out = out;
     this.fault = first;
-    this.mustPreserve = first.cause() == RepairCause.DIFFERENT_STATE && !first.sources().isEmpty();
     this.mustKeepSuspect = first.isDefect();
+  }
+
+  /** Returns the attempts of a waiting replica, which change no checkpoint and delete no file. */
+  static Rebuild ofOwnState(Setup setup, Output out, MachineFailure failure) {
+    Rebuild attempts =
+        new Rebuild(
+            setup, out, StateFault.ofMachines(RepairCause.FAILED_MACHINE, failure.describe()));
+    attempts.mustKeepSuspect = false;
+    attempts.keepsFiles = true;
+    attempts.upTo = failure.instance();
+    return attempts;
+  }
+
+  boolean keepsFiles() {
+    return keepsFiles;
+  }
+
+  /** Whether only a decision speaks against the present state, and that state still exists. */
+  boolean isRevocable() {
+    return fault.isOfDecision() && isMarked && step != Step.ADOPTING && !mustMarkMachines;
   }
 
   /** Returns the newest fault. */
@@ -109,16 +134,24 @@ final class Rebuild {
 
   /* Facts. Each change is followed by advance(). */
 
+  /** Notes that the running machines take a last checkpoint. Call it before {@link #add}. */
+  void preserveFirst() {
+    mustPreserve = true;
+  }
+
   /** Adds a fault, also the first one. */
   void add(StateFault found) {
     mustPreserve &= found.equals(fault) && step == Step.DEFERRED;
     fault = found;
+    pauseNanos = 0;
+    keepsFiles = false;
+    mustUnmark &= found.mark().isEmpty();
     if (!found.mark().isEmpty() && setup.hasCheckpoints()) {
       unstoredMark = found.mark();
       isMarked = true;
     }
     // A skipped command may be the one that has thrown, so no other node need have a state.
-    mustFetch = isMarked || (found.cause() == RepairCause.FAILED_MACHINE && setup.hasCheckpoints());
+    mustFetch = isMarked || (found.cause() == RepairCause.DAMAGED_FILE && setup.hasCheckpoints());
     if (step == Step.LOADING) {
       machines = Machines.STOPPED;
     }
@@ -151,27 +184,30 @@ final class Rebuild {
     hasAdopted = true;
   }
 
-  /**
-   * Notes that no further attempt is made. Rule H7.
-   *
-   * @param storesMarks whether the marks are still written, so that a restart does not use the
-   *     state
-   */
-  void giveUp(String reason, boolean storesMarks) {
-    givenUp = reason;
-    if (mustPreserve) {
-      mustPreserve = false;
-      out.add(new LifeEffect.StopMachines());
-    }
-    if (!storesMarks) {
-      mustKeepSuspect = false;
-      mustMarkMachines = false;
-      unstoredMark = "";
-    }
+  /** Notes that the next step begins after a pause. Rule H7. */
+  void pause(long nanos) {
+    pauseNanos = Math.max(pauseNanos, nanos);
   }
 
-  void machinesCreated() {
-    machines = Machines.NEW;
+  /** Notes that a later decision has named this state. Rule H9. */
+  void revoke() {
+    fault =
+        StateFault.ofMachines(fault.cause(), "an operator has named this state after another one");
+    mustPreserve = false;
+    mustKeepSuspect = false;
+    unstoredMark = "";
+    mustFetch = false;
+    isMarked = false;
+    mustUnmark = true;
+    keepsFiles = true;
+    pauseNanos = 0;
+    spoil();
+    out.add(new LifeEffect.StopMachines());
+  }
+
+  /** Machines with the former files are of no use if a fault was found during their creation. */
+  void machinesCreated(boolean hasKeptFiles) {
+    machines = hasKeptFiles && !keepsFiles ? Machines.SPOILED : Machines.NEW;
   }
 
   /* Steps. */
@@ -189,12 +225,14 @@ final class Rebuild {
     boolean needsMachines =
         machines == Machines.SPOILED
             || (machines == Machines.STOPPED && setup.origin() == Setup.Origin.TYPE);
-    if (mustPreserve) {
+    if (pauseNanos > 0) {
+      begin(Step.PAUSING, new LifeEffect.SetTimer(ticket, now.nanos() + pauseNanos));
+    } else if (mustPreserve) {
       begin(Step.PRESERVING, new LifeEffect.Preserve(ticket));
     } else if (mustKeepSuspect || mustMarkMachines || !unstoredMark.isEmpty()) {
       begin(Step.STORING, store(ticket, skips));
-    } else if (givenUp != null) {
-      step = Step.GIVEN_UP;
+    } else if (mustUnmark) {
+      begin(Step.UNMARKING, new LifeEffect.Unmark(ticket));
     } else if (mustDelete && !needsMachines) {
       Invariant.check(isMarked, "A state is deleted, and its checkpoints are not marked");
       begin(Step.DELETING, new LifeEffect.DeleteState(ticket, machines != Machines.NEW));
@@ -205,7 +243,7 @@ final class Rebuild {
       step = Step.AWAITING_MACHINES;
     } else {
       Invariant.check(!isMarked, "Machines start from a checkpoint that is marked as unusable");
-      begin(Step.STARTING, new LifeEffect.StartMachines(ticket));
+      begin(Step.STARTING, new LifeEffect.StartMachines(ticket, keepsFiles, upTo));
     }
   }
 
@@ -228,7 +266,8 @@ final class Rebuild {
    * log could otherwise never be cleaned.
    */
   void refresh(Skips skips, Situation now) {
-    if ((step == Step.AWAITING_MACHINES || step == Step.GIVEN_UP)
+    if (step == Step.AWAITING_MACHINES
+        && !keepsFiles
         && !mustDelete
         && wanted == 0
         && now.chosenUpTo() > now.newestCheckpoint()) {
@@ -236,11 +275,11 @@ final class Rebuild {
     }
   }
 
-  /** Asks one of the replicas that hold an intact state. */
-  void ask(Survey survey, Situation now) {
+  /** Asks one of the replicas that hold an intact state, and are not in dispute. */
+  void ask(Survey survey, DisputeState dispute, Situation now) {
     List<Integer> sources =
-        survey.nodes(answer -> answer.holds(wanted)).stream()
-            .filter(node -> fault.sources().isEmpty() || fault.sources().contains(node))
+        survey.nodes(answer -> answer.holds(wanted) && !answer.isInDispute()).stream()
+            .filter(dispute::acceptsStateOf)
             .toList();
     if (wanted > 0 && !sources.isEmpty() && !now.isArriving()) {
       int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
@@ -262,6 +301,8 @@ final class Rebuild {
   /** Notes that the present step is complete. */
   void done(Skips skips, Situation now) {
     switch (step) {
+      case PAUSING -> pauseNanos = 0;
+      case UNMARKING -> mustUnmark = false;
       case PRESERVING -> {
         mustPreserve = false;
         out.add(new LifeEffect.StopMachines());
@@ -281,7 +322,7 @@ final class Rebuild {
         step = Step.COMPLETE;
         return;
       }
-      case DEFERRED, FETCHING, AWAITING_MACHINES, COMPLETE, GIVEN_UP ->
+      case DEFERRED, FETCHING, AWAITING_MACHINES, COMPLETE ->
           throw new Invariant.Breach("A rebuild has an answer in the step " + step);
     }
     advance(skips, now);
@@ -289,20 +330,18 @@ final class Rebuild {
 
   /** Describes the fault and the progress, for reports. */
   String describe() {
-    return givenUp != null
-        ? givenUp
-        : fault.detail()
-            + switch (step) {
-              case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING, GIVEN_UP ->
-                  mustFetch
-                      ? ". The machines wait for a checkpoint of another member"
-                      : ". The machines have stopped";
-              case AWAITING_MACHINES ->
-                  ". Group "
-                      + setup.group()
-                      + " needs new machines on this node. A managed group gets them by itself. For"
-                      + " a static group, restart the node";
-              case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";
-            };
+    return fault.detail()
+        + switch (step) {
+          case DEFERRED, PRESERVING, STORING, DELETING, FETCHING, ADOPTING, PAUSING, UNMARKING ->
+              mustFetch
+                  ? ". The machines wait for a checkpoint of another member"
+                  : ". The machines have stopped";
+          case AWAITING_MACHINES ->
+              ". Group "
+                  + setup.group()
+                  + " needs new machines on this node. A managed group gets them by itself. For"
+                  + " a static group, restart the node";
+          case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";
+        };
   }
 }

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.api.RepairCause;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * A local fault of the state of a replica.
@@ -10,18 +9,21 @@ import java.util.List;
  * @param detail describes it, without a final period
  * @param mark the content of the file that marks the checkpoints as unusable: the name of a damaged
  *     file, or of the cause. Empty if the checkpoints are not affected.
- * @param sources the only nodes whose state may be fetched; empty for all nodes
  */
-public record StateFault(RepairCause cause, String detail, String mark, List<Integer> sources) {
+public record StateFault(RepairCause cause, String detail, String mark) {
+  /** The mark with which version 0.5.0 has begun to replace an outvoted state, without proof. */
+  public static final String OUTVOTED_MARK = RepairCause.DIFFERENT_STATE.name();
+
+  private static final String OVERRULED_MARK = "OVERRULED";
 
   /** Returns a fault that leaves the checkpoints usable. */
   static StateFault ofMachines(RepairCause cause, String detail) {
-    return new StateFault(cause, detail, "", List.of());
+    return new StateFault(cause, detail, "");
   }
 
   /** Returns a fault that makes the checkpoints unusable. */
   public static StateFault ofCheckpoints(RepairCause cause, String detail) {
-    return new StateFault(cause, detail, cause.name(), List.of());
+    return new StateFault(cause, detail, cause.name());
   }
 
   /** Returns the fault of a checkpoint that is needed, and contains a skipped command. */
@@ -33,16 +35,20 @@ public record StateFault(RepairCause cause, String detail, String mark, List<Int
 
   /** Returns the fault of a file, which has this name in the newest checkpoint. */
   public static StateFault ofFile(String file, String detail) {
-    return new StateFault(RepairCause.DAMAGED_FILE, detail, file, List.of());
+    return new StateFault(RepairCause.DAMAGED_FILE, detail, file);
   }
 
-  /** Returns the fault of a replica whose digest differs from that of a majority. */
-  public static StateFault ofDigest(long instance, List<Integer> majority) {
+  /** Returns the fault of a replica against which an operator has decided. Rule H9. */
+  static StateFault ofDecision(Decision decision, boolean hasFailed) {
     return new StateFault(
-        RepairCause.DIFFERENT_STATE,
-        "its state after instance " + instance + " differs from that of the nodes " + majority,
-        RepairCause.DIFFERENT_STATE.name(),
-        majority);
+        hasFailed ? RepairCause.FAILED_MACHINE : RepairCause.DIFFERENT_STATE,
+        "an operator has named the state of node " + decision.node() + " as the right one",
+        OVERRULED_MARK);
+  }
+
+  /** Returns whether only a decision speaks against the state. */
+  boolean isOfDecision() {
+    return mark.equals(OVERRULED_MARK);
   }
 
   /** Returns the fault for which an earlier process has written a {@link #mark}. */
@@ -51,8 +57,11 @@ public record StateFault(RepairCause cause, String detail, String mark, List<Int
         Arrays.stream(RepairCause.values())
             .filter(each -> each.name().equals(mark))
             .findFirst()
-            .orElse(RepairCause.DAMAGED_FILE);
-    return new StateFault(cause, "a repair has begun before the last start", mark, List.of());
+            .orElse(
+                mark.equals(OVERRULED_MARK)
+                    ? RepairCause.DIFFERENT_STATE
+                    : RepairCause.DAMAGED_FILE);
+    return new StateFault(cause, "a repair has begun before the last start", mark);
   }
 
   /** Returns whether a bug or the hardware is the cause, and not an operator or a small disk. */

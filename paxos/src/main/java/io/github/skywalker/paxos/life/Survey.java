@@ -17,6 +17,8 @@ public record Survey(SortedMap<Integer, Answer> answers) {
   /** The state of the machines of a replica. */
   public enum Machines {
     RUNNING,
+    /** They run and serve nothing, because a majority has another digest. */
+    OUTVOTED,
     /** One has thrown an exception. */
     FAILED,
     /** Their state is being replaced, so their instance means nothing. */

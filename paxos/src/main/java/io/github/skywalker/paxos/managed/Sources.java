@@ -27,7 +27,7 @@ final class Sources {
 
   /**
    * Takes a checkpoint on this node if it can, else on a member that does not lead, else on the
-   * master.
+   * master. So in a dispute, the backup of each node has its own state.
    */
   CompletableFuture<Catalog.Taken> checkpoint(int group) {
     CatalogGroup row = view.catalog().group(group);
@@ -48,6 +48,7 @@ final class Sources {
                 Comparator.<Integer, Boolean>comparing(
                         node -> !view.replica(node, group).isVoting())
                     .thenComparing(node -> node != view.self())
+                    .thenComparing(node -> !view.executes(node, group))
                     .thenComparing(node -> node == leader))
             .limit(
                 Math.max(

@@ -368,6 +368,9 @@ public final class HealthCheck {
   private @Nullable Finding examine(ReadOnlyGroup group, long now) {
     GroupView view = group.view();
     LifeView life = group.life();
+    if (life.isOutvoted()) {
+      return null; // The same fault can outvote each node in some group. A warning reports it.
+    }
     if (life.isStopped()) {
       return stopped(life);
     }

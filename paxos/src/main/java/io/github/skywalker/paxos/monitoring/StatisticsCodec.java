@@ -62,7 +62,8 @@ public final class StatisticsCodec {
             .setDroppedMessages(connections.droppedMessages())
             .setRefused(connections.refused())
             .setFeeds(write(statistics.feeds()))
-            .setRebuilding(statistics.repairs().rebuilding());
+            .setRebuilding(statistics.repairs().rebuilding())
+            .setDisputed(statistics.repairs().disputed());
     statistics.repairs().begun().forEach((cause, count) -> out.putRepairs(cause.name(), count));
     statistics
         .proposals()
@@ -146,7 +147,7 @@ public final class StatisticsCodec {
             in.getRefused()),
         Optional.empty(),
         read(in.getFeeds()),
-        new Repairs(repairs, in.getRebuilding()));
+        new Repairs(repairs, in.getRebuilding(), in.getDisputed()));
   }
 
   private static FeedStatistics read(FeedTotals in) {

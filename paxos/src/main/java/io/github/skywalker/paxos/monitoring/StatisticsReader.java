@@ -87,7 +87,8 @@ public final class StatisticsReader {
         feeds(),
         new Repairs(
             events.repairs,
-            (int) groups.stream().filter(group -> group.life().isRebuilding()).count()));
+            (int) groups.stream().filter(group -> group.life().isRebuilding()).count(),
+            (int) groups.stream().filter(group -> group.life().isInDispute()).count()));
   }
 
   private FeedStatistics feeds() {

@@ -145,7 +145,9 @@ final class CommandOperations {
 
   private static String advice(Row failure, List<Row> commands, List<Row> replicas) {
     if (replicas.stream().anyMatch(replica -> replica.is("state", "executed"))) {
-      return "Other replicas have executed the instance. Repair or replace the failed ones.";
+      return "Other replicas have executed the instance. If their state is right, remove the cause"
+          + " on the failed nodes, or name one of the others in \"resolve-dispute\". If it"
+          + " is wrong, stop them, and name them as down in \"skip-command\".";
     }
     if (commands.isEmpty()) {
       return "The machine has failed in a call for the time. Only a corrected machine helps.";

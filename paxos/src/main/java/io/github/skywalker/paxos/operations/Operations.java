@@ -44,6 +44,7 @@ public final class Operations {
               storage(),
               versions(),
               CommandOperations.all().stream().map(Operation::onFullNodes).toList(),
+              DisputeOperations.all(),
               FeedOperations.all().stream().map(Operation::onFullNodes).toList(),
               layout(),
               catalog())

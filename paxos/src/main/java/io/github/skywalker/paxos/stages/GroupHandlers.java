@@ -200,6 +200,7 @@ final class GroupHandlers {
   }
 
   private void toComparison(Group group, int node, Envelope message) {
+    group.survey().compareRound(message.getStateDigests().getRound());
     peers.comparison.received(
         group.id(), node, message.getStateDigests(), group.view().membership().members());
   }

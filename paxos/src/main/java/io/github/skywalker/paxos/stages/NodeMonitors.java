@@ -90,6 +90,7 @@ public final class NodeMonitors {
             certificate.warnings(),
             groupWarnings(ReadOnlyGroup::versionWarning),
             groupWarnings(group -> group.life().warning()),
+            groupWarnings(group -> group.life().dispute().describe()),
             groupWarnings(witnessLog::warning),
             diskWarnings(),
             backlogWarnings())

@@ -15,11 +15,15 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Callers;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.DisputeState;
+import io.github.skywalker.paxos.life.Life;
+import io.github.skywalker.paxos.life.Setup;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
@@ -110,6 +114,11 @@ final class CheckpointSchedulerTest {
             cleaner,
             new CheckpointPins(() -> 0),
             null, // Only a witness uses the hint.
+            new Life(
+                    new Setup(0, 1, Setup.Origin.PROGRAM, true, true, 1),
+                    Skips.NONE,
+                    DisputeState.NONE)
+                ::view,
             1);
   }
 

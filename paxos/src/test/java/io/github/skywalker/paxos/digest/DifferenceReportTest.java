@@ -17,7 +17,6 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +36,7 @@ final class DifferenceReportTest {
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final StepLoop loop = new StepLoop();
   private final List<Envelope> sent = new ArrayList<>();
-  private final List<List<Integer>> outvoted = new ArrayList<>();
+  private final List<Integer> outvoted = new ArrayList<>();
   private int closed;
 
   private final Network network =
@@ -96,9 +95,14 @@ final class DifferenceReportTest {
         new StateComparison.Source(
             List.of(getClass()),
             false,
+            0,
             MEMBERS,
             Set.of(1, 2, 3),
-            (at, majority) -> outvoted.add(majority));
+            found -> {
+              if (found.outvotes(1)) {
+                outvoted.add(group);
+              }
+            });
     comparison.compare(group, instance, new TreeMap<>(Map.of(1001, state)), source);
     loop.runAll();
   }
@@ -134,7 +138,7 @@ final class DifferenceReportTest {
     assertTrue(line.contains("group 0 after instance 20, group 1 after instance 20"), line);
     assertTrue(line.contains("and 990 more groups"), line);
     assertTrue(line.contains("nodes [1] differ from them"), line);
-    assertEquals(Collections.nCopies(1_000, List.of(2, 3)), outvoted);
+    assertEquals(1_000, Set.copyOf(outvoted).size());
   }
 
   @Test

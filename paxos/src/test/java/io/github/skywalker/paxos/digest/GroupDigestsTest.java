@@ -21,7 +21,7 @@ final class GroupDigestsTest {
   private static NodeDigests of(int node, long instance, String state, String version) {
     TreeMap<Integer, ByteString> machines = new TreeMap<>();
     machines.put(1001, ByteString.copyFromUtf8(state));
-    return new NodeDigests(node, instance, machines, version, "0.2.0", false);
+    return new NodeDigests(node, instance, machines, version, "0.2.0", false, 0);
   }
 
   private boolean add(int node, long instance, String state) {
@@ -92,7 +92,7 @@ final class GroupDigestsTest {
     digests.add(of(3, 10, "new", "a.jar 2"), MEMBERS);
     String explanation = report(10).explanation();
     assertTrue(explanation.contains("3=a.jar 2"), explanation);
-    assertTrue(explanation.contains("although no node has a fault"), explanation);
+    assertTrue(explanation.contains("all states are kept"), explanation);
     assertFalse(explanation.contains("skywalker replace-member"), explanation);
   }
 }

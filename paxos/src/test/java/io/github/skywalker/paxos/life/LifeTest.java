@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
@@ -17,9 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Transcripts of the life of node 1 in a group of three. Rules H1 to H7. */
+/** Transcripts of the life of node 1 in a group of three. Rules H1 to H9. */
 final class LifeTest {
 
   private static final long CHOSEN = 10;
@@ -44,7 +46,7 @@ final class LifeTest {
   private long surveyTicket;
 
   private void open(Origin origin) {
-    life = new Life(new Setup(7, 1, origin, true, true, 100), Skips.NONE);
+    life = new Life(new Setup(7, 1, origin, true, true, 100), Skips.NONE, DisputeState.NONE);
   }
 
   private void start(Origin origin) {
@@ -117,7 +119,7 @@ final class LifeTest {
   @Test
   void aCommandThatFailsEverywhereIsReportedWhenNoReplicaCanStillExecuteIt() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
     expect(answers(FAILED, BEHIND), State.WAITING, "SetTimer");
     assertFalse(life.view().failsOnMajority());
     expect(answers(FAILED, FAILED), State.WAITING, "TellListeners SetTimer");
@@ -128,16 +130,58 @@ final class LifeTest {
   @Test
   void aReplicaThatNeverReachesTheCommandDelaysTheReportForThreeSeconds() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
     nanos += Duration.ofSeconds(3).toNanos();
     expect(answers(FAILED, BEHIND), State.WAITING, "TellListeners SetTimer");
   }
 
   @Test
-  void aManagedMasterThatHasThrownHandsOverAndGetsNewMachinesAfterTheState() {
+  void aManagedMasterThatHasThrownHandsOverAndTriesItsOwnStateWithGrowingPauses() {
     start(Origin.TYPE);
     leads = true;
-    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.WAITING, "HandOver TellListeners SetTimer");
+    assertFalse(life.view().acceptsStateOf(2));
+    expect(NO_ROOM, State.WAITING, "");
+    for (long seconds : List.of(2L, 4L, 8L, 16L, 32L, 60L, 60L)) {
+      beginsAttempt();
+      LifeEffect timer = expect(THROWS, State.WAITING, "SetTimer AskReplicas").get(0);
+      assertEquals(Duration.ofSeconds(seconds).toNanos(), ((LifeEffect.SetTimer) timer).nanos());
+    }
+    beginsAttempt();
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  private void beginsAttempt() {
+    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
+    assertTrue(life.view().needsMachines() && life.view().keepsFiles());
+    expect(new LifeEvent.MachinesCreated(true), State.WAITING, "StartMachines AskReplicas");
+    expect(done(), State.WAITING, "AskReplicas");
+  }
+
+  @Test
+  void theSurveyForASkipEndsTheRunningAttempt() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    beginsAttempt();
+    LifeEvent passed = done();
+    expect(new LifeEvent.SkipPlanned(), State.WAITING, "StopMachines SetTimer AskReplicas");
+    expect(passed, State.WAITING, "");
+  }
+
+  private static LifeEvent thrown(long instance, Throwable cause) {
+    return new LifeEvent.MachineFailed(
+        new MachineFailure(7, instance, 1001, "bug", cause, List.of()));
+  }
+
+  @Test
+  void aManagedMasterWithProofOfDamageGetsNewMachinesAfterTheState() {
+    start(Origin.TYPE);
+    leads = true;
+    expect(
+        thrown(CHOSEN, new DamagedStateException("wrong checksum")),
+        State.WAITING,
+        "KeepLog SetTimer AskReplicas");
     rebuilds(answers(FAILED, HEALTHY), "StopMachines Report Store");
     rebuilds(done(), "AskReplicas");
     assertEquals(
@@ -151,15 +195,29 @@ final class LifeTest {
     rebuilds(done(), "AskReplicas");
     assertTrue(life.view().needsMachines());
     assertFalse(life.view().needsRestart());
-    rebuilds(new LifeEvent.MachinesCreated(), "StartMachines");
+    rebuilds(new LifeEvent.MachinesCreated(false), "StartMachines");
     rebuilds(done(), "");
     expect(done(), State.SERVING, "Repaired");
   }
 
   @Test
-  void aStaticReplicaAsksForItsRestartOnlyWhenItHasTheState() {
+  void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
+    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, false, false);
+    for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
+      start(Origin.PROGRAM);
+      expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
+      expect(answers(ahead, ahead), State.WAITING, "TellListeners SetTimer");
+      assertEquals(instance > CHOSEN, life.view().needsRestart());
+    }
+  }
+
+  @Test
+  void aDamagedStaticReplicaAsksForItsRestartOnlyWhenItHasTheState() {
     start(Origin.PROGRAM);
-    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(
+        thrown(CHOSEN, new DamagedStateException("wrong checksum")),
+        State.WAITING,
+        "KeepLog AskReplicas");
     rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
     rebuilds(done(), "AskReplicas");
     assertFalse(life.view().needsRestart());
@@ -176,7 +234,7 @@ final class LifeTest {
   @Test
   void aFailureEndsTheCatalogAndAnyReplicaBeforeFormat4() {
     start(Origin.LIBRARY);
-    expect(THROWS, State.WAITING, "AskReplicas");
+    expect(THROWS, State.WAITING, "KeepLog AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
 
     hasFormat = false;
@@ -184,17 +242,58 @@ final class LifeTest {
     expect(THROWS, State.ENDED, "End");
   }
 
+  /** Returns a comparison in which the nodes 1 to 3 have the letters of a text as digests. */
+  private static LifeEvent compared(long instance, String digests) {
+    return new LifeEvent.Compared(
+        new Evidence(
+            instance,
+            1001,
+            List.of(1, 2, 3),
+            IntStream.range(0, digests.length())
+                .mapToObj(
+                    i -> new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0))
+                .toList()));
+  }
+
+  private static LifeEvent named(int round, int node) {
+    return new LifeEvent.DisputeLearned(
+        new Decision(round, node, CHOSEN, List.of(node), List.of()), null);
+  }
+
   @Test
-  void aDifferentStateIsPreservedAndThenFetchedOnlyFromTheMajority() {
+  void onlyAMajorityStopsAReplicaAndOnlyADecisionEndsTheDispute() {
+    start(Origin.TYPE);
+    expect(compared(8, "ab"), State.SERVING, "StoreDispute Warn AskReplicas");
+    assertFalse(life.view().offersState() || life.view().acceptsStateOf(2));
+    expect(NO_ROOM, State.SERVING, "");
+    expect(compared(8, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
+    expect(compared(9, "bbb"), State.DISPUTED, "");
+    expect(named(1, 1), State.SERVING, "StoreDispute");
+    expect(compared(CHOSEN + 1, "abb"), State.SERVING, ""); // Digests of the overruled states.
+  }
+
+  @Test
+  void aDecisionDoesNotApplyToALaterDispute() {
+    start(Origin.TYPE);
+    expect(compared(CHOSEN + 1, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
+    expect(named(1, 3), State.SERVING, "StoreDispute");
+  }
+
+  @Test
+  void anOverruledStateIsPreservedAndThenFetchedOnlyFromTheKeepers() {
     start(Origin.PROGRAM);
-    LifeEvent differs = new LifeEvent.FaultFound(StateFault.ofDigest(8, List.of(3, 4)), 8);
-    rebuilds(differs, "Report Preserve");
+    LifeEvent differs = compared(8, "aab");
+    expect(differs, State.SERVING, "StoreDispute Warn AskReplicas");
+    rebuilds(named(1, 3), "StoreDispute Report Preserve");
     rebuilds(done(), "StopMachines Store");
     rebuilds(done(), "AskReplicas");
     assertEquals(
         new LifeEffect.AskForState(3, CHOSEN),
         expect(answers(HEALTHY, HEALTHY), State.REBUILDING, "AskForState SetTimer").get(0));
-    loadsReceivedState();
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "StartMachines StoreDispute");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
     expect(differs, State.SERVING, ""); // The digest of the former state has taken long.
   }
 
@@ -249,11 +348,11 @@ final class LifeTest {
   }
 
   @Test
-  void aSkipDuringAFetchContinuesWithTheOwnCheckpoints() {
+  void aSkipDuringAnAttemptNeedsMachinesWithoutTheFormerFiles() {
     start(Origin.TYPE);
-    expect(THROWS, State.WAITING, "AskReplicas");
-    rebuilds(answers(FAILED, HEALTHY), "StopMachines Report Store");
-    LifeEvent late = done();
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
+    LifeEvent late = new LifeEvent.MachinesCreated(true);
     rebuilds(
         new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0),
         "StopMachines Report UseSkips Store");
@@ -263,30 +362,23 @@ final class LifeTest {
   }
 
   @Test
-  void aReplicaEndsAfterTwoFailedSteps() {
+  void aFailedStepIsRepeatedAfterAPauseUntilItSucceeds() {
     start(Origin.PROGRAM);
     rebuilds(DAMAGE, "StopMachines Report Store");
-    rebuilds(new LifeEvent.StepFailed(stepTicket, "first"), "Warn Store");
-    rebuilds(new LifeEvent.StepFailed(stepTicket, "second"), "AskReplicas");
-    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
-    assertEquals(
-        "rotten, and two repairs of this replica have failed. The last one: second",
-        life.view().reason());
+    for (int i = 0; i < 5; i++) {
+      rebuilds(new LifeEvent.StepFailed(stepTicket, "too many files"), "Warn SetTimer AskReplicas");
+      assertTrue(life.view().reason().endsWith("too many files"));
+      rebuilds(new LifeEvent.Tick(stepTicket), "Store");
+    }
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
   }
 
   @Test
-  void aThirdDefectEndsAReplicaUnlessAnHourHasPassed() {
+  void repeatedDamageNeverEndsAReplica() {
     start(Origin.PROGRAM);
-    repairsDamage();
-    repairsDamage();
-    nanos += Duration.ofMinutes(61).toNanos();
-    repairsDamage();
-    repairsDamage();
-    rebuilds(DAMAGE, "StopMachines Store"); // So that a restart does not use the state.
-    rebuilds(done(), "AskReplicas");
-
-    rebuilds(answers(FAILED, HEALTHY), "TellListeners SetTimer"); // The group needs this vote.
-    assertTrue(life.view().needsRestart());
-    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
+    for (int i = 0; i < 5; i++) {
+      repairsDamage();
+    }
   }
 }

@@ -7,13 +7,10 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
-import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Invariant;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +46,7 @@ public final class GroupCheckpoints {
   private static final String REPLACED = "replaced-";
   private static final String LOADING = "loading";
   private static final String DISPUTED = "disputed";
-  private static final String SKIPPED = "skipped";
+
   private static final String DAMAGED = "damaged";
   private static final String EMPTIED = "emptied";
   private static final String MACHINE = "machine-";
@@ -60,6 +57,8 @@ public final class GroupCheckpoints {
   private final Path directory;
   private final int group;
   private final SuspectState suspect;
+  private final CheckedFile skipped;
+  private final CheckedFile differentStates;
   private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
 
   /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
@@ -83,8 +82,6 @@ public final class GroupCheckpoints {
   /** Whether this process has synced the names that lead to {@link #directory}. */
   private volatile boolean isPathDurable;
 
-  private volatile boolean hasSkipped;
-
   private volatile boolean isDamaged;
 
   private record CheckpointSize(
@@ -95,6 +92,8 @@ public final class GroupCheckpoints {
     this.directory = directory;
     this.group = group;
     this.suspect = new SuspectState(this, disk, directory);
+    this.skipped = new CheckedFile(disk, directory, "skipped");
+    this.differentStates = new CheckedFile(disk, directory, "different-states");
   }
 
   /**
@@ -121,7 +120,8 @@ public final class GroupCheckpoints {
     GroupCheckpoints found = new GroupCheckpoints(disk, directory, group);
     if (disk.exists(directory)) {
       for (String name : disk.list(directory)) {
-        found.hasSkipped |= name.equals(SKIPPED);
+        found.skipped.listed(name);
+        found.differentStates.listed(name);
         found.isDamaged |= name.equals(DAMAGED);
         if (name.equals(SuspectState.DIRECTORY)) {
           found.suspect.setExists(true);
@@ -698,7 +698,7 @@ public final class GroupCheckpoints {
   /** Deletes all files of the group. */
   public void deleteAll() throws IOException {
     instances.clear();
-    hasSkipped = false;
+
     isPathDurable = false;
     isDamaged = false;
     suspect.setExists(false);
@@ -783,11 +783,7 @@ public final class GroupCheckpoints {
 
   /** Stores the list of the skipped commands durably, with a checksum. */
   public void noteSkipped(byte[] list) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
-    ByteBuffer content = ByteBuffer.allocate(list.length + Integer.BYTES);
-    DurableFiles.write(
-        disk, directory.resolve(SKIPPED), content.put(list).putInt(Checksum.of(list)).array());
-    hasSkipped = true;
+    skipped.write(list);
   }
 
   /**
@@ -796,15 +792,12 @@ public final class GroupCheckpoints {
    * @throws DamagedException if the file is damaged
    */
   public byte[] skipped() throws IOException {
-    byte[] content = hasSkipped ? DurableFiles.read(disk, directory.resolve(SKIPPED)) : null;
-    if (content == null) {
-      return new byte[0];
-    }
-    int length = content.length - Integer.BYTES;
-    if (length < 0 || ByteBuffer.wrap(content).getInt(length) != Checksum.of(content, length)) {
-      throw new DamagedException(directory.resolve(SKIPPED) + " has a wrong checksum");
-    }
-    return Arrays.copyOf(content, length);
+    return skipped.read();
+  }
+
+  /** Returns the record of different digests, and of the decision between them. Rule H8. */
+  public CheckedFile differentStates() {
+    return differentStates;
   }
 
   /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */

@@ -125,6 +125,11 @@ final class NodeMeters {
         null,
         "Replicas of this node that are replacing their state",
         now -> now.repairs().rebuilding());
+    gauge(
+        "skywalker.groups.disputed",
+        null,
+        "Groups of this node whose replicas have different states",
+        now -> now.repairs().disputed());
     for (RepairCause cause : RepairCause.values()) {
       add(
           "skywalker.repairs",

@@ -68,7 +68,7 @@ final class ValuesTest {
                   new Lag("index", 2, 84, 0),
                   new Lag("cache", 1, 85, 3)),
               List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))),
-          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35));
+          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35, 71));
 
   /** Returns a layout with three groups that lack replicas, of which two move. */
   private static Layout layout() {
@@ -187,6 +187,7 @@ final class ValuesTest {
     values.put("groups_unavailable", 23.0);
     values.put("groups_broken", 30.0);
     values.put("groups_rebuilding", 35.0);
+    values.put("groups_disputed", 71.0);
     values.put("repairs_total{cause=NO_ROOM}", 34.0);
     values.put("elections_total", 24.0);
     values.put("elections_won_total", 25.0);

@@ -336,12 +336,16 @@ public final class LocalReplicas {
         row.hasRecoveredFrom());
   }
 
-  /** Gives a replica that is being rebuilt new machines. Rule H4. */
+  /** Gives a waiting or rebuilding replica new machines. Rules H4, K2. */
   private CompletableFuture<Void> renew(CatalogGroup row, Group group) {
     List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
+    boolean keepsFiles = group.life().view().keepsFiles();
     return group.createMachines(
+        keepsFiles,
         () -> {
-          removal.tellTypes(row.getId());
+          if (!keepsFiles) {
+            removal.tellTypes(row.getId());
+          }
           return configure(row, typeOf(row), founders);
         });
   }

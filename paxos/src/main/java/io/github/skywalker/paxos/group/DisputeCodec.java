@@ -1,0 +1,79 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.paxos.life.Decision;
+import io.github.skywalker.paxos.life.DisputeState;
+import io.github.skywalker.paxos.life.Evidence;
+import io.github.skywalker.proto.DisputeRecord;
+import java.util.List;
+
+/** Converts a {@link DisputeState} to its message and back. */
+final class DisputeCodec {
+  private DisputeCodec() {}
+
+  static DisputeRecord write(DisputeState state) {
+    Decision decision = state.decision();
+    DisputeRecord.Builder out =
+        DisputeRecord.newBuilder()
+            .setSince(state.since())
+            .setStanding(DisputeRecord.Standing.valueOf(state.standing().name()));
+    out.getDecisionBuilder()
+        .setRound(decision.round())
+        .setNode(decision.node())
+        .setInstance(decision.instance())
+        .addAllKeepers(decision.keepers())
+        .addAllPassed(decision.passed());
+    Evidence evidence = state.evidence();
+    if (evidence != null) {
+      DisputeRecord.Compared.Builder compared =
+          out.getEvidenceBuilder()
+              .setInstance(evidence.instance())
+              .setMachine(evidence.machine())
+              .addAllMembers(evidence.members());
+      for (Evidence.Digest each : evidence.digests()) {
+        compared
+            .addDigestsBuilder()
+            .setNode(each.node())
+            .setValue(each.value())
+            .setRelease(each.release())
+            .setHasLoaded(each.hasLoaded())
+            .setRound(each.round());
+      }
+    }
+    return out.build();
+  }
+
+  static DisputeState read(DisputeRecord in) {
+    DisputeRecord.Decided decided = in.getDecision();
+    return new DisputeState(
+        new Decision(
+            decided.getRound(),
+            decided.getNode(),
+            decided.getInstance(),
+            List.copyOf(decided.getKeepersList()),
+            List.copyOf(decided.getPassedList())),
+        in.hasEvidence() ? read(in.getEvidence()) : null,
+        in.getSince(),
+        switch (in.getStanding()) {
+          case IN_USE, UNRECOGNIZED -> DisputeState.Standing.IN_USE;
+          case OUTVOTED -> DisputeState.Standing.OUTVOTED;
+          case OVERRULED -> DisputeState.Standing.OVERRULED;
+        });
+  }
+
+  private static Evidence read(DisputeRecord.Compared in) {
+    return new Evidence(
+        in.getInstance(),
+        in.getMachine(),
+        List.copyOf(in.getMembersList()),
+        in.getDigestsList().stream()
+            .map(
+                each ->
+                    new Evidence.Digest(
+                        each.getNode(),
+                        each.getValue(),
+                        each.getRelease(),
+                        each.getHasLoaded(),
+                        each.getRound()))
+            .toList());
+  }
+}

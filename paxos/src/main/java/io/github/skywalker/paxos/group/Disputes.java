@@ -1,0 +1,214 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.life.Decision;
+import io.github.skywalker.paxos.life.DisputeState;
+import io.github.skywalker.paxos.life.Evidence;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.proto.MachinesTold;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The calls of an operator for a group whose replicas disagree: describes the difference, and names
+ * the right state. Rule H9.
+ *
+ * <p>Thread: any for the calls, which run on the group loop.
+ */
+public final class Disputes {
+  private static final Logger log = LoggerFactory.getLogger(Disputes.class);
+
+  private final GroupContext context;
+  private final LifeLoop life;
+  private final ReplicaSurvey survey;
+  private final List<Integer> fullMembers;
+
+  /** Null if the node keeps its data in memory, or the nodes answer no surveys. */
+  private final @Nullable GroupCheckpoints kept;
+
+  Disputes(
+      GroupContext context,
+      LifeLoop life,
+      ReplicaSurvey survey,
+      List<Integer> fullMembers,
+      @Nullable GroupCheckpoints kept) {
+    this.context = context;
+    this.life = life;
+    this.survey = survey;
+    this.fullMembers = fullMembers;
+    this.kept = kept;
+  }
+
+  /** See {@link io.github.skywalker.api.ClusterControl#dispute}. */
+  public Optional<Dispute> describe() {
+    return Optional.ofNullable(life.view().dispute().evidence()).map(this::describe);
+  }
+
+  private Dispute describe(Evidence evidence) {
+    return new Dispute(
+        context.options().id(),
+        evidence.instance(),
+        evidence.machine(),
+        evidence.digests().stream()
+            .map(
+                each ->
+                    new Dispute.Replica(
+                        each.node(),
+                        each.value(),
+                        each.release(),
+                        each.hasLoaded(),
+                        evidence.outvotes(each.node())))
+            .toList());
+  }
+
+  /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
+  public CompletableFuture<ControlResult> resolve(int node) {
+    if (!fullMembers.contains(node)) {
+      return result(
+          Status.INVALID_NODE,
+          "node " + node + " has no state of the group. Name one of the nodes " + fullMembers);
+    }
+    GroupCheckpoints files = kept;
+    if (files == null || life.view().hasEnded()) {
+      return result(
+          Status.UNAVAILABLE,
+          "a decision needs a running replica with a data directory in format 4 or later. Finalize"
+              + " the upgrade, or use another node");
+    }
+    return ask()
+        .thenComposeAsync(answers -> decide(node, answers, files), context.loop())
+        .thenApplyAsync(result -> result, context.callbacks());
+  }
+
+  /** Exchanges the knowledge of the dispute, and returns the answers with that of this replica. */
+  private CompletableFuture<SortedMap<Integer, MachinesTold>> ask() {
+    CompletableFuture<SortedMap<Integer, MachinesTold>> all = new CompletableFuture<>();
+    context
+        .loop()
+        .execute(
+            () ->
+                survey.ask(
+                    answers -> {
+                      answers.put(context.node(), survey.describe().build());
+                      all.complete(answers);
+                    }));
+    return all;
+  }
+
+  private CompletableFuture<ControlResult> decide(
+      int node, SortedMap<Integer, MachinesTold> answers, GroupCheckpoints files) {
+    MachinesTold named = answers.get(node);
+    if (named == null) {
+      return result(
+          Status.UNAVAILABLE, "node " + node + " does not answer. Start it, or name another node");
+    }
+    if (named.getState() != MachinesTold.State.RUNNING && !named.getIsRevocable()) {
+      return result(
+          Status.CONFLICT,
+          "the machines of node "
+              + node
+              + " have stopped, so their state cannot be copied. "
+              + (named.getState() == MachinesTold.State.FAILED
+                  ? "If it is the right one, first deploy a corrected machine there. Or stop the"
+                      + " nodes that have executed the command, and name them as down in"
+                      + " \"skip-command\""
+                  : "Name another node"));
+    }
+    DisputeState known = life.view().dispute();
+    Predicate<MachinesTold> isPassed =
+        each -> each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo();
+    List<Integer> waiting = nodes(answers, isPassed);
+    List<Integer> overruled =
+        nodes(answers, each -> DisputeCodec.read(each.getDispute()).isOverruled());
+    if (!known.isOpen() && waiting.isEmpty()) {
+      if (known.decision().node() == node) {
+        return announce(node, files);
+      }
+      if (overruled.isEmpty()) {
+        return result(
+            Status.CONFLICT,
+            "the group has no dispute, and no replica waits at a command that node "
+                + node
+                + " has executed");
+      }
+    }
+    List<Integer> keepers =
+        known.keepersWith(node).stream().filter(each -> !waiting.contains(each)).toList();
+    List<Integer> tooOld =
+        nodes(answers, each -> !each.hasDispute() && known.isOpen()).stream()
+            .filter(each -> !keepers.contains(each))
+            .toList();
+    if (!tooOld.isEmpty()) {
+      return result(
+          Status.UNAVAILABLE,
+          "the nodes "
+              + tooOld
+              + " would have to replace their states, and their version of the library knows no"
+              + " decisions. Upgrade them first");
+    }
+    Evidence evidence = known.evidence();
+    long instance =
+        answers.values().stream()
+            .mapToLong(MachinesTold::getChosenUpTo)
+            .reduce(evidence == null ? 0 : evidence.instance(), Math::max);
+    List<Long> passed =
+        answers.values().stream().filter(isPassed).map(MachinesTold::getFailedAt).toList();
+    log.warn(
+        "Group {}: an operator has named the state of node {} as the right one.",
+        context.options().id(),
+        node);
+    life.step(
+        new LifeEvent.DisputeLearned(
+            new Decision(known.decision().round() + 1, node, instance, keepers, passed), null));
+    return announce(node, files);
+  }
+
+  /** Waits until the decision is on the disk, and the running replicas know it. */
+  private CompletableFuture<ControlResult> announce(int node, GroupCheckpoints files) {
+    return ask()
+        .thenComposeAsync(
+            answers -> {
+              DisputeState known = life.view().dispute();
+              try {
+                StoredDispute.write(files, known);
+              } catch (IOException failed) {
+                return result(
+                    Status.UNAVAILABLE,
+                    "the decision is in effect, but is not stored: "
+                        + failed
+                        + ". Repeat the call");
+              }
+              int winner = known.decision().node();
+              return winner == node
+                  ? result(Status.OK, "the state of node " + node + " is the right one")
+                  : result(
+                      Status.CONFLICT,
+                      "another call has named node " + winner + " at the same time");
+            },
+            context.checkpointLoop());
+  }
+
+  private static List<Integer> nodes(
+      Map<Integer, MachinesTold> answers, Predicate<MachinesTold> matches) {
+    return answers.entrySet().stream()
+        .filter(each -> matches.test(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static CompletableFuture<ControlResult> result(Status status, String detail) {
+    return CompletableFuture.completedFuture(ControlResult.of(status, detail));
+  }
+}

@@ -1,0 +1,101 @@
+package io.github.skywalker.paxos.operations;
+
+import static io.github.skywalker.paxos.operations.Parameter.GROUP;
+import static io.github.skywalker.paxos.operations.Parameter.ID;
+
+import io.github.skywalker.api.Dispute;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The entries of the table {@link Operations} for replicas with different states. */
+final class DisputeOperations {
+  private DisputeOperations() {}
+
+  static List<Operation> all() {
+    Operation report =
+        new Operation(
+                "dispute",
+                true,
+                "Prints the digests of a group whose replicas differ.",
+                (node, request) ->
+                    node.control()
+                        .dispute(request.number(GROUP))
+                        .thenApply(found -> found.map(DisputeOperations::rows).orElse(List.of())))
+            .takes(GROUP)
+            .onFullNodes()
+            .shows(DisputeOperations::describe);
+    return List.of(
+        report,
+        new Operation(
+                "resolve-dispute",
+                false,
+                "Names the node with the right state of a group.",
+                (node, request) ->
+                    Effects.inGroups(
+                        List.of(request.number(GROUP)),
+                        group -> node.control().resolveDispute(group, request.number(ID))))
+            .takes(GROUP, ID)
+            .onFullNodes()
+            .previewedBy(report)
+            .warns(
+                "Each replica of group {group} that lacks the digest of node {id}, or waits at a"
+                    + " command that it has executed, will lose its state, and get that of node"
+                    + " {id}.")
+            .shows(
+                (request, rows) ->
+                    Views.ifOk(
+                        rows,
+                        "The decision is stored. \"status\" shows the replicas that still fetch the"
+                            + " state."))
+            .complains((request, rows) -> Views.refusals(rows, "The dispute is not resolved")));
+  }
+
+  /** Returns a row for the comparison, and one for each replica. */
+  private static List<Row> rows(Dispute found) {
+    List<Row> rows = new ArrayList<>();
+    rows.add(
+        new Row()
+            .with("group", found.group())
+            .with("instance", found.instance())
+            .with("machine", found.machineId()));
+    for (Dispute.Replica each : found.replicas()) {
+      rows.add(
+          new Row()
+              .with("node", each.nodeId())
+              .with("digest", each.digest())
+              .with("minority", each.isInMinority())
+              .with("loadedCheckpoint", each.hasLoadedCheckpoint())
+              .with("release", each.release()));
+    }
+    return rows;
+  }
+
+  private static String describe(Request request, List<Row> rows) {
+    int group = request.number(GROUP);
+    if (rows.isEmpty()) {
+      return "No different digests are known in group " + group + ".\n";
+    }
+    String difference =
+        rows.size() == 1
+            ? "The states of group "
+                + group
+                + " have differed. The next comparison shows the digests.\n"
+            : Views.sentences(
+                    "The states of machine {machine} of group {group} differ after instance"
+                        + " {instance}.",
+                    rows.subList(0, 1))
+                + Views.table(
+                    rows.subList(1, rows.size()),
+                    "node",
+                    "digest",
+                    "minority",
+                    "loadedCheckpoint:loaded a checkpoint",
+                    "release");
+    return difference
+        + "A majority can be wrong. A backup through the admin port of a node has the state of that"
+        + " node.\n"
+        + "Correct the cause, and name the right state with \"resolve-dispute "
+        + group
+        + " NODE\".\n";
+  }
+}

@@ -1,0 +1,163 @@
+package io.github.skywalker.paxos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.client.VirtualClient;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Three managed nodes, a client, and a group of counters with faults at chosen places. */
+final class FaultyCounters implements AutoCloseable {
+  static final int DIGEST_INSTANCES = 10;
+
+  /** The places whose machines throw at the command "bad". */
+  final Set<Integer> throwing = new HashSet<>();
+
+  /** The places whose machines count each command twice. */
+  final Set<Integer> doubling = new HashSet<>();
+
+  final ManagedCluster cluster;
+  final VirtualClient client;
+  final int group;
+  private final Counter[] machines = new Counter[3];
+
+  private final class Counter implements QueryMachine, StreamCheckpoint {
+    private final int place;
+    private long count;
+
+    Counter(int place) {
+      this.place = place;
+    }
+
+    @Override
+    public byte[] execute(Execution command) {
+      count += doubling.contains(place) ? 2 : 1;
+      if (throwing.contains(place) && ManagedCluster.text(command.copyValue()).equals("bad")) {
+        throw new IllegalStateException("a bug");
+      }
+      return null;
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return Long.toString(count).getBytes(UTF_8);
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      byte[] held = query(new byte[0]);
+      return Optional.of(() -> held);
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      long held = count;
+      return out -> out.writeLong(held);
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) throws IOException {
+      count = in.readLong();
+    }
+  }
+
+  FaultyCounters(Path directory) throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    for (int place = 0; place < 3; place++) {
+      start(place);
+    }
+    for (int place = 0; place < 3; place++) {
+      cluster.node(place).ready().join();
+    }
+    group = cluster.catalog(0).createGroup("g", "counter", 3).join();
+    client = VirtualClient.connect(cluster.address(0), cluster.address(1), cluster.address(2));
+  }
+
+  void start(int place) throws IOException {
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                "counter",
+                options -> {
+                  machines[place] = new Counter(place);
+                  options
+                      .machine(machines[place])
+                      .digestInstances(DIGEST_INSTANCES)
+                      .checkpointInstances(40)
+                      .keptCheckpoints(1)
+                      .keptInstances(5);
+                });
+    cluster.start(place);
+  }
+
+  void restart(int place) throws IOException {
+    cluster.stop(place);
+    start(place);
+  }
+
+  void write(String command, int times) {
+    for (int i = 0; i < times; i++) {
+      assertEquals(Status.OK, client.group("g").propose(command.getBytes(UTF_8)).join().status());
+    }
+  }
+
+  /** Reads through the node at a place, which may ask another replica. */
+  long read(int place) {
+    return Long.parseLong(
+        ManagedCluster.text(
+            cluster.node(place).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+  }
+
+  GroupReport report(int place) {
+    return cluster.node(place).report(group);
+  }
+
+  void await(int place, GroupReport.State state) {
+    Wait.seconds(90).until(() -> cluster.node(place).groups().contains(group));
+    Wait.seconds(90).until(() -> report(place), report -> report.state() == state);
+  }
+
+  void awaitCounts(long first, long second, long third) {
+    Wait.seconds(90)
+        .until(
+            () -> IntStream.range(0, 3).mapToObj(place -> machines[place].count).toList(),
+            List.of(first, second, third)::equals);
+  }
+
+  ControlResult resolve(int at, int right) {
+    return cluster.node(at).control().resolveDispute(group, cluster.id(right)).join();
+  }
+
+  long repairs(int place) {
+    return cluster.node(place).statistics().repairs().begun().values().stream()
+        .mapToLong(each -> each)
+        .sum();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    cluster.close();
+  }
+}
