@@ -52,6 +52,8 @@ final class DefaultMethodsTest {
             control.resetTime(0),
             control.raiseVersions(0),
             control.failedCommand(0),
+            control.dispute(0),
+            control.resolveDispute(0, 1),
             control.skipCommand(0, 1, 0, Set.of()),
             control.checkStop(1),
             control.readCheckpoint(0, 1, 0, 0, 1),

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -64,8 +63,7 @@ final class MachinesWithoutCheckpointsTest {
     start();
     propose("bad");
     Node victim = cluster.node(1);
-    Wait.seconds(30)
-        .until(() -> victim.statistics().repairs().begun().get(RepairCause.FAILED_MACHINE) == 1);
+    Wait.seconds(30).until(() -> failures[1] < 0);
     Wait.seconds(30).until(() -> victim.report(group).state() == GroupReport.State.SERVING);
   }
 
@@ -77,7 +75,8 @@ final class MachinesWithoutCheckpointsTest {
     propose("bad");
     for (int place = 1; place < 3; place++) {
       Node victim = cluster.node(place);
-      Wait.seconds(30).until(() -> victim.report(group).needsRestart());
+      Wait.seconds(30).until(() -> failures[1] < Integer.MAX_VALUE - 3);
+      assertEquals(GroupReport.State.WAITING, victim.report(group).state());
     }
     propose("later");
   }

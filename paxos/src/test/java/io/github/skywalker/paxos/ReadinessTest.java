@@ -3,15 +3,12 @@ package io.github.skywalker.paxos;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
@@ -22,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -192,9 +189,8 @@ final class ReadinessTest {
     }
     cluster.node(0).ready().get(30, SECONDS);
     assertEquals(Status.OK, cluster.node(0).propose(group, BAD).get(30, SECONDS).status());
-    ExecutionException halted =
-        assertThrows(ExecutionException.class, () -> cluster.node(1).ready().get(30, SECONDS));
-    assertTrue(halted.getCause() instanceof NodeException why && why.status() == Status.HALTED);
+    assertFalse(cluster.node(1).health().isReady());
+    restart(1, CORRECTED).ready().get(30, SECONDS);
   }
 
   @Test
@@ -233,12 +229,19 @@ final class ReadinessTest {
   }
 
   @Test
-  void aReleaseWhoseMachinesThrowStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
+  void aReleaseWhoseMachinesThrowStaysUnreadyAndKeepsItsReplicas() throws Exception {
     int place = placeOfTwoGroupsWithASpareNode();
-    Node node = restart(place, THROWS);
+    AtomicInteger attempts = new AtomicInteger();
+    Node node =
+        restart(
+            place,
+            group -> {
+              attempts.incrementAndGet();
+              THROWS.configure(group);
+            });
     await(place, health -> health.problems().toString().contains("no such column"));
-    Wait.slowly(45, "the replacement")
-        .until(() -> node.groups().stream().allMatch(group -> group == Catalog.GROUP));
+    Wait.slowly(45, "attempts for longer than replaceAfter").until(() -> attempts.get() >= 8);
+    assertEquals(3, node.groups().size());
     Health health = node.health();
     assertFalse(health.isReady(), health::toString);
     assertTrue(health.problems().toString().contains("no such column"), health::toString);
@@ -280,7 +283,7 @@ final class ReadinessTest {
       fixed.stop(3);
       fixed.start(3, new Recorder());
       Wait.seconds(30)
-          .until(fixed.node(1)::health, now -> !now.isFit() && now.waitingGroups().isEmpty());
+          .until(fixed.node(1)::health, now -> !now.isFit() && now.brokenGroups().isEmpty());
     }
   }
 }
