@@ -735,7 +735,7 @@ public final class Applier {
 
     @Override
     public void failed(long instance, Callers callers, Throwable why) {
-      fail(instance, "instance " + instance + " cannot be applied from the log: " + why, null);
+      fail(instance, "instance " + instance + " cannot be applied from the log: " + why, why);
       reportLost(callers);
     }
 

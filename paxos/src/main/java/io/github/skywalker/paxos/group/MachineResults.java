@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
@@ -7,6 +8,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
@@ -15,7 +17,9 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.ProcessShortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +188,22 @@ final class MachineResults implements ApplyListener {
         return;
       }
     }
-    life.post(new LifeEvent.ApplyFailed(why));
+    if (fault != null
+        && (UnavailableStateException.isCauseOf(fault) || ProcessShortage.isCauseOf(fault))) {
+      long reached = Math.min(instance, group.applier().reachedUpTo());
+      int machine = options.machines().get(0).machineId();
+      life.stepAtOnce(
+          new LifeEvent.StateUnavailable(
+              new MachineFailure(
+                  options.id(),
+                  reached,
+                  machine,
+                  ExceptionText.of(Throwables.getRootCause(fault)),
+                  fault,
+                  List.of())));
+    } else {
+      life.post(new LifeEvent.ApplyFailed(why));
+    }
   }
 
   @Override

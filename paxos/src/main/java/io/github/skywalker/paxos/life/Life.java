@@ -290,6 +290,15 @@ public final class Life {
     }
 
     @Override
+    public void stateUnavailable(MachineFailure cause) {
+      if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
+        machineFailed(cause);
+      } else {
+        applyFailed(cause.describe());
+      }
+    }
+
+    @Override
     public void faultFound(LifeEvent.FaultFound event) {
       StateFault fault = event.fault();
       if (rebuild != null && rebuild.isMarked()) {

@@ -51,6 +51,18 @@ public sealed interface LifeEvent {
     }
   }
 
+  /**
+   * The process lacks open files, memory or permissions for the state, outside a command.
+   *
+   * @param failure has the instance that new machines must reach
+   */
+  record StateUnavailable(MachineFailure failure) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stateUnavailable(failure);
+    }
+  }
+
   /** There is proof that the present state is faulty. */
   record FaultFound(StateFault fault) implements LifeEvent {
     @Override
@@ -201,6 +213,8 @@ public sealed interface LifeEvent {
     void machineFailed(MachineFailure failure);
 
     void applyFailed(String reason);
+
+    void stateUnavailable(MachineFailure failure);
 
     void faultFound(FaultFound event);
 
