@@ -124,8 +124,8 @@ public interface ClusterControl {
    * @return {@link Status#OK} when this node has executed the change; {@link Status#CONFLICT} if
    *     the membership has another version, or a new member has reported a {@link
    *     StateMachine#version} that is too old for the group; {@link Status#NOT_CAUGHT_UP} if the
-   *     group could not continue, because no majority of the new members is caught up; otherwise as
-   *     for a proposal
+   *     group could not continue, because no majority of the new members is caught up, or would
+   *     lose its last working state or one in dispute; otherwise as for a proposal
    */
   default CompletableFuture<ControlResult> changeMembership(
       int group, long expectedVersion, List<MembershipChange> changes) {
@@ -138,8 +138,9 @@ public interface ClusterControl {
    * @param group the id of the group
    * @param expectedVersion the {@link Membership#version} to which the changes apply
    * @param changes the changes, at least one
-   * @param force whether to make the change even if no majority of the new members is caught up.
-   *     The group then makes no progress until such a majority is caught up.
+   * @param force whether to make the change even if the group loses a state that it needs, or no
+   *     majority of the new members is caught up. The group makes no progress without such a
+   *     majority.
    * @return as {@link #changeMembership(int, long, List)}
    */
   default CompletableFuture<ControlResult> changeMembership(
@@ -354,8 +355,9 @@ public interface ClusterControl {
    * which the node is a member keeps a majority of other members that are connected to the node,
    * have opened the group, vote in it, have caught up, and are not closing.
    *
-   * <p>If a group has a witness, a full member also needs another full member whose machines run,
-   * and that has learned all its values. The call waits up to 2 s for that member to report them.
+   * <p>A member whose machines run also needs another such member that has learned all its values.
+   * The call waits up to a lease for that member to report them. A replica whose state is in
+   * dispute is never safe to stop.
    *
    * <p>The answer reserves nothing: stop one node at a time. A member that has failed without
    * closing its connections counts for up to one more lease.

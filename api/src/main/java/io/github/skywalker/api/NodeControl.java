@@ -110,7 +110,8 @@ public interface NodeControl {
    *     <ul>
    *       <li>{@link Status#NOT_CAUGHT_UP}: the remaining members may still need the vote of the
    *           node for its own removal. Nothing has changed. Call again when they have chosen
-   *           another value.
+   *           another value. The status also tells that the node is no member, and has the last
+   *           working state or one in dispute.
    *       <li>{@link Status#CONFLICT}: the node is another one, and still a member.
    *       <li>{@link Status#HALTED}: the log has failed. The group may exist again after the next
    *           start.

@@ -155,6 +155,7 @@ public record NodeStatistics(
    * @param applyingLag the sum of the learned instances that the state machines have not applied
    * @param maxApplyingLag the same number in the group where it is highest
    * @param broken the number of {@link Health#brokenGroups}
+   * @param hung the number of groups in which a call of a machine has not returned for 3 s
    */
   public record Groups(
       int open,
@@ -166,7 +167,34 @@ public record NodeStatistics(
       long maxLearningLag,
       long applyingLag,
       long maxApplyingLag,
-      int broken) {
+      int broken,
+      int hung) {
+
+    /** Creates the totals of a node without machines that hang. */
+    public Groups(
+        int open,
+        int led,
+        int unavailable,
+        long elections,
+        long electionsWon,
+        long learningLag,
+        long maxLearningLag,
+        long applyingLag,
+        long maxApplyingLag,
+        int broken) {
+      this(
+          open,
+          led,
+          unavailable,
+          elections,
+          electionsWon,
+          learningLag,
+          maxLearningLag,
+          applyingLag,
+          maxApplyingLag,
+          broken,
+          0);
+    }
 
     /** Creates the totals of a node without broken groups. */
     public Groups(

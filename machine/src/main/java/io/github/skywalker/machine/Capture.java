@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +34,19 @@ public final class Capture implements AutoCloseable {
    * Captures all machines. If one fails, closes the snapshots of the others.
    *
    * @param requests the requests that were executed; null if there are none
+   * @param calling gets the id of each machine before its call
    */
   static Capture of(
       long instance,
       Collection<StateMachine> machines,
       RequestTable.@Nullable Copy requests,
-      Checkpoint.Snapshot feed)
+      Checkpoint.Snapshot feed,
+      IntConsumer calling)
       throws IOException {
     Capture capture = new Capture(instance, requests, feed);
     try {
       for (StateMachine machine : machines) {
+        calling.accept(machine.machineId());
         Checkpoint checkpoint = machine.checkpoint().orElse(null);
         if (checkpoint == null) {
           throw new IOException("Machine " + machine.machineId() + " does not support checkpoints");

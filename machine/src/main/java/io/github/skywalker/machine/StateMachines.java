@@ -432,6 +432,7 @@ final class StateMachines {
       if (!used.contains(machine.machineId())) {
         continue;
       }
+      calls.begin(machine.machineId());
       try {
         Optional<Instant> wanted = machine.wakeUpTime();
         if (wanted.isPresent()) {
@@ -439,6 +440,8 @@ final class StateMachines {
         }
       } catch (Throwable fault) {
         throw calls.failure(machine.machineId(), instance, fault);
+      } finally {
+        calls.end();
       }
     }
     wakeUpAt = first;
@@ -564,7 +567,8 @@ final class StateMachines {
           instance,
           machines.values(),
           requests.isEmpty() && open.length == 0 ? null : requests.copy(open),
-          feed.state.capture());
+          feed.state.capture(),
+          calls::begin);
     } finally {
       calls.end();
     }

@@ -31,7 +31,8 @@ class CaptureTest {
             1,
             List.of(machine(1, first), machine(2, second), machine(3, null)),
             null,
-            new FeedState(null).capture());
+            new FeedState(null).capture(),
+            id -> {});
 
     assertSame(first, assertThrows(AssertionError.class, capture::close));
     assertArrayEquals(new Throwable[] {second}, first.getSuppressed());
@@ -50,7 +51,8 @@ class CaptureTest {
     assertSame(
         failure,
         assertThrows(
-            IOException.class, () -> Capture.of(1, machines, null, new FeedState(null).capture())));
+            IOException.class,
+            () -> Capture.of(1, machines, null, new FeedState(null).capture(), id -> {})));
     assertArrayEquals(new Throwable[] {atClosing}, failure.getSuppressed());
     assertEquals(List.of(1, 2), closed);
   }

@@ -2,8 +2,10 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects slow user code of one group. It reports machines and callbacks that do not return. If the
- * machines of the master lag, it asks the master to hand over to another member.
+ * machines of the master lag or hang, it asks the master to hand over to another member.
  *
  * <p>Thread: heartbeat loop, except {@link #blocked} and {@link #hangs}: any.
  */
@@ -26,6 +28,9 @@ final class ApplicationWatch {
   /** A call that takes longer than this is logged. */
   private static final long LOG_DELAY_NANOS = 3_000_000_000L;
 
+  /** Leaves the other members the time to report that the same call hangs for them too. */
+  private static final long HAND_OVER_NANOS = LOG_DELAY_NANOS + MAX_DELAY_NANOS;
+
   private final GroupOptions options;
   private final Applier applier;
   private final Proposals proposals;
@@ -38,6 +43,7 @@ final class ApplicationWatch {
 
   private boolean isLagLogged;
   private boolean isBlockLogged;
+  private boolean isHandOverLogged;
   private volatile boolean hangs;
 
   ApplicationWatch(GroupContext context, Group group) {
@@ -59,11 +65,16 @@ final class ApplicationWatch {
     if (blocked > MAX_DELAY_NANOS) {
       observer.machineBlocked(options.id(), applier.calledMachine(), Duration.ofNanos(blocked));
     }
+    blocked = Math.max(blocked, group.reads().blockedNanos());
     if (hangs != (blocked > LOG_DELAY_NANOS && !applier.isLoading())) {
       hangs = !hangs;
+      isHandOverLogged = false;
       group.announce();
     }
     logBlockedCode();
+    if (hangs && blocked > HAND_OVER_NANOS && group.readOnly().leads()) {
+      leaveToWorkingMember();
+    }
     if (applier.unappliedBytes() <= options.maxUnappliedBytes()) {
       behindSince = 0;
       isLagLogged = false;
@@ -80,6 +91,23 @@ final class ApplicationWatch {
   /** Whether a call of a machine has not returned for seconds, unless it loads a checkpoint. */
   boolean hangs() {
     return hangs;
+  }
+
+  /** Only the master delivers messages and proposes wake-ups. Rule N9. */
+  private void leaveToWorkingMember() {
+    int successor = group.copies().workingMember();
+    if (successor == 0) {
+      return;
+    }
+    if (!isHandOverLogged) {
+      isHandOverLogged = true;
+      log.warn(
+          "Group {}: a machine of this master hangs, so it hands over to node {}.",
+          options.id(),
+          successor);
+    }
+    // The next look repeats a hand-over that was refused.
+    group.transferMaster(successor, (ProposeCallback & LibraryCallback) result -> {});
   }
 
   /** Logs once that the machines lag, until they have caught up. */
@@ -117,6 +145,10 @@ final class ApplicationWatch {
     if (machine > nanos) {
       int id = applier.calledMachine();
       return Optional.of("machine " + id + " (" + classOf(id) + ")" + hasNotReturned(machine));
+    }
+    long read = group.reads().blockedNanos();
+    if (read > nanos) {
+      return Optional.of("a query or the function of a read" + hasNotReturned(read));
     }
     long callback = proposals.blockedNanos();
     return callback > nanos

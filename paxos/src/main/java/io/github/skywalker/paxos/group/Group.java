@@ -6,6 +6,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +146,7 @@ public final class Group {
             services.limits().results(),
             applier,
             () -> resources.loops().ofQueries(id),
+            this::announce, // The node watches only the groups that it has announced.
             this::step);
     this.copies = new GroupCopies(context, services, this);
     this.changes =
@@ -508,8 +511,19 @@ public final class Group {
 
   /** Like {@link #transferMaster(int)}; the callback may be a {@link LibraryCallback}. */
   public void transferMaster(int successor, ProposeCallback callback) {
+    List<Integer> hung = roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
+    if (hung.contains(successor) && view().leads()) { // Rule N9.
+      ProposeResult refusal =
+          ProposeResult.of(
+              Status.NOT_CAUGHT_UP, "the machines of node " + successor + " hang or have stopped");
+      Executor executor =
+          callback instanceof LibraryCallback ? context.loop() : context.callbacks();
+      executor.execute(() -> callback.done(refusal));
+      return;
+    }
+    int next = successor == 0 && !hung.isEmpty() ? copies.workingMember() : successor;
     long deadline = context.clock().nanos() + readOnly.patienceNanos();
-    groupLoop.post(new Event.Retire(callback, successor, deadline));
+    groupLoop.post(new Event.Retire(callback, next, deadline));
   }
 
   /** Requests a membership change once; the callback may be a {@link LibraryCallback}. */

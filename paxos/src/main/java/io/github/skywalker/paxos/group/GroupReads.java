@@ -49,6 +49,8 @@ public final class GroupReads {
   /** The pause between two searches for reads that have timed out. */
   static final long SWEEP_NANOS = 100_000_000;
 
+  private static final long NOT_RUNNING = Long.MIN_VALUE;
+
   /** The reads that share one read index. */
   private final class Batch implements WaitingReads {
     final ReadConsistency consistency;
@@ -85,12 +87,18 @@ public final class GroupReads {
       Long applied = applier.appliedUpTo();
       List<CapturedReads.Job> jobs = new ArrayList<>(0);
       for (PendingRead read : reads) {
+        if (hasFunctions) {
+          runsSince = clock.nanos();
+        }
         Reading<?> rest = read.failure == null ? read.run(applied, results) : null;
         if (rest != null) {
           jobs.add(new CapturedReads.Job(read, rest));
         } else if (read.thrown != null) {
           applier.callFailed(read.thrown);
         }
+      }
+      if (hasFunctions) {
+        runsSince = NOT_RUNNING;
       }
       if (!jobs.isEmpty() && ended.compareAndSet(false, true)) {
         answer(reads.stream().filter(read -> !read.isCaptured).toList(), true);
@@ -121,6 +129,10 @@ public final class GroupReads {
   private final SpillStore results;
   private final Questions questions;
   private final CapturedReads captured;
+  private final Runnable onSlowRead;
+
+  /** When the function began that runs on the apply loop now. */
+  private volatile long runsSince = NOT_RUNNING;
 
   /** The batches that take further reads, at most one of each kind. Guarded by itself. */
   private final List<Batch> open = new ArrayList<>(0);
@@ -149,6 +161,7 @@ public final class GroupReads {
    * @param ofNode bounds the reads of all groups of the node together
    * @param results holds the large answers until their futures complete
    * @param queryLane runs the captured queries of the group in their order
+   * @param onSlowRead called repeatedly while a function blocks the machines
    * @param step steps the replica; called on the group loop
    */
   GroupReads(
@@ -157,7 +170,9 @@ public final class GroupReads {
       SpillStore results,
       Applier applier,
       Supplier<Executor> queryLane,
+      Runnable onSlowRead,
       Consumer<Event> step) {
+    this.onSlowRead = onSlowRead;
     this.questions = new Questions(context, applier);
     this.captured = new CapturedReads(context, results, queryLane, applier::inOrder, this::answer);
     this.results = results;
@@ -318,6 +333,9 @@ public final class GroupReads {
   /** Answers the reads whose deadline is over. Thread: group loop. */
   private void sweep() {
     sweeping = false;
+    if (blockedNanos() > SWEEP_NANOS) {
+      onSlowRead.run();
+    }
     waiting.removeIf(batch -> batch.ended.get());
     List<WaitingReads> givenUp = new ArrayList<>();
     for (Batch batch : waiting) {
@@ -432,6 +450,12 @@ public final class GroupReads {
 
   private NodeException failure(Status status, String detail) {
     return new NodeException(status, "A read in group " + context.options().id() + ": " + detail);
+  }
+
+  /** Returns for how long the present function has blocked the machines; 0 if none runs. */
+  long blockedNanos() {
+    long since = runsSince;
+    return since == NOT_RUNNING ? 0 : clock.nanos() - since;
   }
 
   /** Returns the number of reads that count towards the bound. */

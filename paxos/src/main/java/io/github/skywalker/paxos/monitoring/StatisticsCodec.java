@@ -47,6 +47,7 @@ public final class StatisticsCodec {
             .setLed(groups.led())
             .setUnavailable(groups.unavailable())
             .setBroken(groups.broken())
+            .setHung(groups.hung())
             .setElections(groups.elections())
             .setElectionsWon(groups.electionsWon())
             .setLearningLag(groups.learningLag())
@@ -136,7 +137,8 @@ public final class StatisticsCodec {
             in.getMaxLearningLag(),
             in.getApplyingLag(),
             in.getMaxApplyingLag(),
-            in.getBroken()),
+            in.getBroken(),
+            in.getHung()),
         new Checkpoints(in.getCheckpoints(), in.getFailedCheckpoints(), in.getCheckpointBytes()),
         in.getQueuesList().stream().map(StatisticsCodec::read).toList(),
         new Connections(

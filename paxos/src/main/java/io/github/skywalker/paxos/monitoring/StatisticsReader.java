@@ -150,7 +150,8 @@ public final class StatisticsReader {
         maxLearning,
         applying,
         maxApplying,
-        healthCheck.brokenGroups().size());
+        healthCheck.brokenGroups().size(),
+        (int) groups.stream().filter(ReadOnlyGroup::hangs).count());
   }
 
   private List<Queue> queues(Network.Traffic traffic) {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class NodeMonitors {
+  private static final String HANGS =
+      "a call of a machine has not returned for seconds, so this replica executes nothing. Find"
+          + " the call in a thread dump. Restart or drain the node if it does not return";
 
   private static final int NAMED_TARGETS = 5;
 
@@ -91,6 +94,7 @@ public final class NodeMonitors {
             groupWarnings(ReadOnlyGroup::versionWarning),
             groupWarnings(group -> group.life().warning()),
             groupWarnings(group -> group.life().dispute().describe()),
+            groupWarnings(group -> group.hangs() ? HANGS : null),
             groupWarnings(witnessLog::warning),
             diskWarnings(),
             backlogWarnings())

@@ -93,6 +93,7 @@ class GroupReadsTest {
           SpillStore.onHeap(),
           applier,
           () -> queryTasks::add,
+          () -> {},
           steps::add);
 
   private CompletableFuture<String> askCaptured(List<String> calls) {

@@ -116,6 +116,11 @@ final class NodeMeters {
         "Groups that this node cannot serve",
         now -> now.groups().unavailable());
     gauge(
+        "skywalker.groups.hung",
+        null,
+        "Groups in which a call of a machine does not return on this node",
+        now -> now.groups().hung());
+    gauge(
         "skywalker.groups.broken",
         null,
         "Groups of this node that work on none of their running members",

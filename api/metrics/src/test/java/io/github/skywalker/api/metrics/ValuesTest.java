@@ -51,7 +51,7 @@ final class ValuesTest {
       new NodeStatistics(
           new Proposals(Map.of(Status.OK, 11L, Status.TIMEOUT, 12L), durations(1, 3, 6, 13)),
           new Log(durations(2, 5, 9, 14), 15, 16, 17),
-          new Groups(21, 22, 23, 24, 25, 26, 27, 28, 29, 30),
+          new Groups(21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 39),
           new Checkpoints(31, 32, 33),
           List.of(
               new Queue("proposals", Unit.REQUESTS, 41, 42),
@@ -185,6 +185,7 @@ final class ValuesTest {
     values.put("groups", 21.0);
     values.put("groups_led", 22.0);
     values.put("groups_unavailable", 23.0);
+    values.put("groups_hung", 39.0);
     values.put("groups_broken", 30.0);
     values.put("groups_rebuilding", 35.0);
     values.put("groups_disputed", 71.0);
