@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
@@ -98,6 +99,11 @@ final class DisputeTest {
       for (int place = 0; place < 3; place++) {
         Catalog.Taken taken = lab.cluster.catalog(place).checkpoint(lab.group).join();
         assertEquals(lab.cluster.id(place), taken.nodeId());
+      }
+      for (int place = 0; place < 3; place++) {
+        lab.restart(place);
+        lab.cluster.node(place).ready().join();
+        assertFalse(lab.report(place).peers().isEmpty());
         assertEquals(lab.report(place).chosenUpTo(), lab.report(place).logInstances());
       }
     }

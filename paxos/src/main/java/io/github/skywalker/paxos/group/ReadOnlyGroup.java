@@ -60,6 +60,11 @@ public final class ReadOnlyGroup implements GroupMembers {
         : view.halted(String.valueOf(life.reason()));
   }
 
+  /** The state of the core after its last step, whatever the state of the machines. */
+  public GroupView coreView() {
+    return group.view();
+  }
+
   /** The state of the replica as a whole. */
   public LifeView life() {
     return group.life().view();

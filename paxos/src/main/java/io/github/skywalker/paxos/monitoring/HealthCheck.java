@@ -366,12 +366,13 @@ public final class HealthCheck {
   }
 
   private @Nullable Finding examine(ReadOnlyGroup group, long now) {
-    GroupView view = group.view();
     LifeView life = group.life();
-    if (life.isOutvoted()) {
-      return null; // The same fault can outvote each node in some group. A warning reports it.
-    }
-    if (life.isStopped()) {
+    // The same fault can outvote each node in some group, so only the vote of such a replica
+    // counts.
+    GroupView view = life.isOutvoted() ? group.coreView() : group.view();
+    if (life.isOutvoted() && view.leads()) {
+      return null; // It is about to hand over.
+    } else if (life.isStopped() && !life.isOutvoted()) {
       return stopped(life);
     }
     if (view.dispute() != null) {

@@ -150,7 +150,7 @@ final class CommandOperations {
           + " is wrong, stop them, and name them as down in \"skip-command\".";
     }
     if (commands.isEmpty()) {
-      return "The machine has failed in a call for the time. Only a corrected machine helps.";
+      return "The machine has failed outside a command. Remove the cause, or correct the machine.";
     }
     String words =
         failure.text("group")
