@@ -120,6 +120,7 @@ public final class Couriers {
       return group.view().leads()
           && !holds.areInForce(clock.nanos())
           && !group.applier().isStopped()
+          && !group.life().view().isStopped()
           && group.equals(view.local(group.id()))
           && group.applier().appliedUpTo() >= group.view().master().map(Master::version).orElse(0L);
     }
