@@ -138,8 +138,16 @@ public record NodeStatistics(
    * @param records the number of records that were written and synced
    * @param writtenBytes the size of these records
    * @param sizeBytes the size of the log files that are in use
+   * @param isDamaged whether damage keeps the log from freeing space; see {@link Health#warnings}
    */
-  public record Log(Durations syncs, long records, long writtenBytes, long sizeBytes) {}
+  public record Log(
+      Durations syncs, long records, long writtenBytes, long sizeBytes, boolean isDamaged) {
+
+    /** Creates the totals of an intact log. */
+    public Log(Durations syncs, long records, long writtenBytes, long sizeBytes) {
+      this(syncs, records, writtenBytes, sizeBytes, false);
+    }
+  }
 
   /**
    * The groups that are open on a node. A lag is a number of instances, and is measured from the

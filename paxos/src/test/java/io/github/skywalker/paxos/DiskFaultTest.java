@@ -391,7 +391,7 @@ final class DiskFaultTest {
     assertFalse(cluster.node(damaged).groups().contains(1));
   }
 
-  private static Path flip(Path log, byte[] wanted) throws IOException {
+  static Path flip(Path log, byte[] wanted) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(log)) {
       files = all.filter(file -> file.toString().endsWith(".segment")).toList();

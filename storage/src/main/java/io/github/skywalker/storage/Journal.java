@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * only when a batch is on disk that no longer needs the old content.
  *
  * <p><b>Errors.</b> After the first failed write or sync, every later append and sync is refused.
- * Reading remains possible. If damage was found when the log was opened, no segment is freed any
- * more. So the remaining records are kept, and the affected groups are found again at each start.
- * The log then grows until the node is replaced, and reports the damage as an error.
+ * Reading remains possible. After damage, no segment is freed while a group may need a lost record.
+ * So the remaining records are kept, and the affected groups are found again at each start. Rule
+ * X4.
  *
  * <p>Thread: the log writer, for {@link #append}, {@link #sync}, {@link #upkeep} and {@link
  * #close}. Thread: any, for all other methods.
@@ -64,8 +64,8 @@ public final class Journal implements LogStore {
   private final Reclaimer reclaimer;
   private final LogDamage damage = new LogDamage();
 
-  /** Files that are not changed, because of damage. */
-  private final List<SegmentFile> preserved = new ArrayList<>();
+  /** The files without a needed batch. They are not changed while the log is damaged. */
+  private List<SegmentFile> unused = List.of();
 
   /**
    * Segments that are no longer needed, but whose files must wait until a batch is synced that says
@@ -113,7 +113,7 @@ public final class Journal implements LogStore {
   private volatile boolean isMeasured;
 
   private boolean closed;
-  private DamagedLogReader damagedLog = DamagedLogReader.EMPTY;
+  private volatile DamagedLogReader damagedLog = DamagedLogReader.EMPTY;
   private long recoveredBatch;
   private volatile long newestBatch;
   private volatile long syncedBatch;
@@ -137,7 +137,7 @@ public final class Journal implements LogStore {
     this.index = new JournalIndex(segmentPositions);
     this.writer = new BatchWriter(dataIdHash);
     this.reclaimer =
-        new Reclaimer(index, segmentPositions, options.segmentBytes(), this::retire, damage::add);
+        new Reclaimer(index, segmentPositions, options.segmentBytes(), this::retire, damage);
   }
 
   /**
@@ -180,7 +180,6 @@ public final class Journal implements LogStore {
 
   private void recover(long dataIdHash, boolean mustExist, Progress progress) throws IOException {
     List<SegmentFile> found = files.find(mustExist);
-    preserved.addAll(found);
     HighWaterMark opened = HighWaterMark.open(disk, directory, dataIdHash);
     mark = opened;
     LogRecovery recovery =
@@ -209,7 +208,10 @@ public final class Journal implements LogStore {
       }
     }
     // The newest batch, which says that these files are free, is on disk at this point.
-    freeUnusedFiles(recovery.free());
+    unused = recovery.free();
+    if (damage.isEmpty()) {
+      freeUnusedFiles();
+    }
     append(List.of());
     sync();
     opened.write(new HighWaterMark.SyncedBatch(nextBatch - 1, true));
@@ -222,20 +224,9 @@ public final class Journal implements LogStore {
     }
   }
 
-  /**
-   * Frees the files that contain no needed batch. After damage, keeps them for an investigation.
-   */
-  private void freeUnusedFiles(List<SegmentFile> free) {
-    for (Segment segment : index.sealed()) {
-      preserved.remove(segment.file());
-    }
-    if (tail != null) {
-      preserved.remove(tail.file());
-    }
-    if (damage.isEmpty()) {
-      preserved.removeAll(free);
-      free.forEach(files::free);
-    }
+  private void freeUnusedFiles() {
+    unused.forEach(files::free);
+    unused = List.of();
   }
 
   /**
@@ -316,6 +307,9 @@ public final class Journal implements LogStore {
             earlierGroups);
     file.fillAhead(end, written);
     index.put(batch, end);
+    if (!damage.isEmpty()) {
+      noteDrops(records);
+    }
     recentGroups.add(new RecentGroups.Range(nextBatch, nextBatch, groups, logBytes, size));
     newestBatch = nextBatch;
     nextBatch++;
@@ -327,6 +321,12 @@ public final class Journal implements LogStore {
       prepared = true;
       files.prepare();
     }
+  }
+
+  private void noteDrops(List<LogRecord> records) {
+    records.stream()
+        .filter(record -> record.kind() == LogRecord.Kind.DROP)
+        .forEach(record -> damage.dropped(record.group()));
   }
 
   @NotInlined
@@ -463,6 +463,14 @@ public final class Journal implements LogStore {
   @NotInlined
   public @Nullable List<LogRecord> upkeep(boolean idle) throws IOException {
     checkUsable();
+    if (!unsynced && !damage.isEmpty() && damage.endIfCleaned(index::cleanedUpTo)) {
+      damagedLog = DamagedLogReader.EMPTY;
+      freeUnusedFiles();
+      log.warn(
+          "Checkpoints have replaced the damaged records in {}, and the log frees its segments"
+              + " again. Check the disk.",
+          directory);
+    }
     if (unsynced || !damage.isEmpty()) {
       return emptyBatchIfNeeded(idle);
     }
@@ -470,8 +478,7 @@ public final class Journal implements LogStore {
       copies = reclaimer.next(idle, logBytes);
       return copies == null ? emptyBatchIfNeeded(idle) : copies;
     } catch (DamagedException e) {
-      log.error(
-          "Old segments are not freed any more, because the log is damaged: {}", e.getMessage());
+      log.error("Old segments are not freed, because the log is damaged: {}", e.getMessage());
       return emptyBatchIfNeeded(idle);
     }
   }
@@ -550,13 +557,34 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public Condition condition() {
+    if (damage.isEmpty()) {
+      return Condition.INTACT;
+    }
+    return damage.isBounded() ? Condition.AWAITS_CLEANING : Condition.DAMAGED;
+  }
+
+  @Override
+  public void boundLoss(int group, long instance) {
+    damage.bound(group, instance);
+  }
+
+  @Override
   public Set<Integer> groupsToClean() {
-    return nearLimit && damage.isEmpty() ? CleaningCandidates.of(index) : Set.of();
+    if (!nearLimit) {
+      return Set.of();
+    }
+    return damage.isEmpty()
+        ? CleaningCandidates.of(index)
+        : damage.groupsToClean(index::cleanedUpTo);
   }
 
   @Override
   public long lastInTheWay(int group) {
-    return nearLimit && damage.isEmpty() ? CleaningCandidates.lastInstance(index, group) : 0;
+    if (!nearLimit) {
+      return 0;
+    }
+    return damage.isEmpty() ? CleaningCandidates.lastInstance(index, group) : damage.boundOf(group);
   }
 
   @Override

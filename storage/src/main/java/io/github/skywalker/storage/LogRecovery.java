@@ -208,8 +208,8 @@ final class LogRecovery {
     for (String message : new HashSet<>(damage.values())) {
       log.error(
           "{} The affected groups do not vote on this node until they have learned the lost records"
-              + " again. No file was changed, and no segment is freed any more: the log grows until"
-              + " the node is replaced.",
+              + " again. No file was changed, and no segment is freed while a group may need a"
+              + " lost record.",
           message);
     }
   }

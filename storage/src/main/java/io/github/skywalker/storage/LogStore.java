@@ -109,6 +109,26 @@ public interface LogStore extends Closeable {
     return damage().get(group);
   }
 
+  /** Whether damage keeps a log from freeing its segments. */
+  enum Condition {
+    INTACT,
+    /** The damage ends when the affected groups have cleaned their logs. */
+    AWAITS_CLEANING,
+    /** A group may need a lost record. */
+    DAMAGED
+  }
+
+  /** Thread: any. */
+  default Condition condition() {
+    return Condition.INTACT;
+  }
+
+  /**
+   * Notes that a damaged group lacks nothing but values up to an instance. When each affected group
+   * has cleaned up to such an instance, the log forgets the damage. Rule X4. Thread: any.
+   */
+  default void boundLoss(int group, long instance) {}
+
   /**
    * Returns the groups that should clean their logs now, because the log is near its maximum size
    * or the disk is nearly full. Returns none if there is enough space, or if cleaning would free

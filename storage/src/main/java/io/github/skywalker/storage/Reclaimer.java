@@ -6,7 +6,6 @@ import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ final class Reclaimer {
   private final SegmentPositions segmentPositions;
   private final int segmentBytes;
   private final Consumer<Segment> retire;
-  private final BiConsumer<Integer, String> damaged;
+  private final LogDamage damage;
   private @Nullable Pass pass;
   private @Nullable Segment checked;
   private int checkedUpTo;
@@ -49,12 +48,12 @@ final class Reclaimer {
       SegmentPositions segmentPositions,
       int segmentBytes,
       Consumer<Segment> retire,
-      BiConsumer<Integer, String> damaged) {
+      LogDamage damage) {
     this.index = index;
     this.segmentPositions = segmentPositions;
     this.segmentBytes = segmentBytes;
     this.retire = retire;
-    this.damaged = damaged;
+    this.damage = damage;
   }
 
   /**
@@ -162,7 +161,12 @@ final class Reclaimer {
         try {
           bytes += copyGroup(group, MAX_COPY_BYTES - bytes, copies);
         } catch (DamagedException e) {
-          damaged.accept(group, String.valueOf(e.getMessage()));
+          damage.add(group, String.valueOf(e.getMessage()));
+          long last = segment.holding(at).last();
+          if (inValues && last > index.cleanedUpTo(group)) {
+            damage.bound(group, last);
+          }
+          pass = null; // The copies of this step are not written, so the next pass begins anew.
           throw e;
         }
       }
@@ -175,7 +179,8 @@ final class Reclaimer {
         bytes += copyState(group, copies);
         inValues = true;
       }
-      PositionList list = segmentPositions.positions(segment, at);
+      PositionList list =
+          index.neededValueBytes(segment, at) == 0 ? null : segmentPositions.positions(segment, at);
       while (list != null && entry < list.count() && bytes < maxBytes) {
         bytes += copyValue(group, list.instance(entry), list.offset(entry), copies);
         entry++;

@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
@@ -157,6 +158,11 @@ public final class GroupLoop {
   void cover(long instance) {
     coveredUpTo = instance;
     groupLog.cover(instance);
+  }
+
+  /** See {@link ReplicaLog#boundLoss}. */
+  void boundLoss(LostRecords losses, LogRecordCodec.@Nullable State stored) {
+    groupLog.boundLoss(losses, stored);
   }
 
   /**

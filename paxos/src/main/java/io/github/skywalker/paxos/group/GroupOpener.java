@@ -164,6 +164,9 @@ public final class GroupOpener {
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
     replica.setLagBudget(services.limits().lagBudget());
     opened.groupLoop().opened(fault);
+    if (losses != null && fault == null && !returns && replica.damage() == null) {
+      opened.groupLoop().boundLoss(losses, state);
+    }
     return opened;
   }
 

@@ -121,6 +121,28 @@ final class ReplicaLog {
   }
 
   /**
+   * Tells a damaged log that this group lacks only chosen values. First writes the state record
+   * again if it was lost: its promise is then only in records that cleaning deletes. Rule X4.
+   * Thread: the one that opens the group.
+   *
+   * @param stored the newest state record that can be read; null if there is none
+   */
+  void boundLoss(LostRecords losses, LogRecordCodec.@Nullable State stored) {
+    long upTo = losses.hint();
+    if (stored != null
+        && stored.promised().equals(losses.promised())
+        && !stored.founding().members().isEmpty()) {
+      store.boundLoss(group, upTo);
+      return;
+    }
+    var stamp = new LogRecordCodec.Stamp(losses.promised(), LogRecordCodec.UNKNOWN, 0);
+    appendedSteps++;
+    writer.append(
+        records.of(List.of(new Write.Promised(losses.promised(), false, upTo)), stamp),
+        new Completion(0, 0, () -> store.boundLoss(group, upTo)));
+  }
+
+  /**
    * Returns the instance up to which all chosen values can be read from the log now.
    *
    * @param chosenUpTo the last instance that the replica knows to be chosen

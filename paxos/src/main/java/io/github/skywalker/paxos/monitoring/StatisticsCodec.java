@@ -43,6 +43,7 @@ public final class StatisticsCodec {
             .setLogRecords(log.records())
             .setLogWrittenBytes(log.writtenBytes())
             .setLogSizeBytes(log.sizeBytes())
+            .setLogDamaged(log.isDamaged())
             .setGroups(groups.open())
             .setLed(groups.led())
             .setUnavailable(groups.unavailable())
@@ -126,7 +127,11 @@ public final class StatisticsCodec {
     return new NodeStatistics(
         new Proposals(results, read(in.getLatency())),
         new Log(
-            read(in.getSyncs()), in.getLogRecords(), in.getLogWrittenBytes(), in.getLogSizeBytes()),
+            read(in.getSyncs()),
+            in.getLogRecords(),
+            in.getLogWrittenBytes(),
+            in.getLogSizeBytes(),
+            in.getLogDamaged()),
         new Groups(
             in.getGroups(),
             in.getLed(),

@@ -68,7 +68,12 @@ public final class StatisticsReader {
     Network.Traffic traffic = services.peers().network().traffic();
     return new NodeStatistics(
         results.totals(),
-        new Log(written.syncs(), written.records(), written.bytes(), log.usedBytes()),
+        new Log(
+            written.syncs(),
+            written.records(),
+            written.bytes(),
+            log.usedBytes(),
+            log.condition() != LogStore.Condition.INTACT),
         groups(),
         new Checkpoints(
             events.checkpoints.sum(),

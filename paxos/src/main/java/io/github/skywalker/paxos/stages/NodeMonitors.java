@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.monitoring.WarningLog;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeCheck;
+import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class NodeMonitors {
   private final WarningLog warningLog;
   private final ServiceMonitor service;
   private final VolumeKeeper volume;
+  private final LogStore log;
   private final BacklogBudget backlogs;
   private final WitnessLog witnessLog;
   private final Collection<ReadOnlyGroup> groups;
@@ -65,6 +67,7 @@ public final class NodeMonitors {
     int self = resources.nodeId();
     Clock clock = resources.clock();
     Loops loops = resources.loops();
+    this.log = resources.storage().log();
     this.backlogs = services.limits().backlogs();
     this.groups = groups.values();
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
@@ -97,6 +100,7 @@ public final class NodeMonitors {
             groupWarnings(group -> group.hangs() ? HANGS : null),
             groupWarnings(witnessLog::warning),
             diskWarnings(),
+            logWarnings(),
             backlogWarnings())
         .flatMap(List::stream)
         .toList();
@@ -105,6 +109,22 @@ public final class NodeMonitors {
   private List<Health.Problem> diskWarnings() {
     String warning = volume.warning();
     return warning.isEmpty() ? List.of() : List.of(Health.Problem.ofNode(warning));
+  }
+
+  private List<Health.Problem> logWarnings() {
+    LogStore.Condition condition = log.condition();
+    if (condition == LogStore.Condition.INTACT) {
+      return List.of();
+    }
+    String remedy =
+        condition == LogStore.Condition.AWAITS_CLEANING
+            ? " until checkpoints of these groups have replaced the lost values. Check the disk"
+            : ", because it may have lost votes or promises. Replace the node before its disk is"
+                + " full";
+    return List.of(
+        new Health.Problem(
+            new TreeSet<>(log.damage().keySet()),
+            "the log is damaged, and frees no space" + remedy));
   }
 
   private List<Health.Problem> backlogWarnings() {

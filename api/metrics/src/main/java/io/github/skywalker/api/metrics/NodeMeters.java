@@ -87,6 +87,11 @@ final class NodeMeters {
         "Size of the log files in use",
         now -> now.log().sizeBytes());
     gauge(
+        "skywalker.log.damaged",
+        null,
+        "Whether damage keeps the log from freeing space",
+        now -> now.log().isDamaged() ? 1 : 0);
+    gauge(
         "skywalker.checkpoint.size",
         "bytes",
         "Size of the newest checkpoints of all groups",

@@ -50,7 +50,7 @@ final class ValuesTest {
   private static final NodeStatistics STATISTICS =
       new NodeStatistics(
           new Proposals(Map.of(Status.OK, 11L, Status.TIMEOUT, 12L), durations(1, 3, 6, 13)),
-          new Log(durations(2, 5, 9, 14), 15, 16, 17),
+          new Log(durations(2, 5, 9, 14), 15, 16, 17, true),
           new Groups(21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 39),
           new Checkpoints(31, 32, 33),
           List.of(
@@ -182,6 +182,7 @@ final class ValuesTest {
     values.put("log_records_total", 15.0);
     values.put("log_written_bytes_total", 16.0);
     values.put("log_size_bytes", 17.0);
+    values.put("log_damaged", 1.0);
     values.put("groups", 21.0);
     values.put("groups_led", 22.0);
     values.put("groups_unavailable", 23.0);
