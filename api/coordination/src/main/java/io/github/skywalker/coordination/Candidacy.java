@@ -45,17 +45,21 @@ public final class Candidacy implements AutoCloseable {
 
   /** Returns the present term, with its token, only while this candidate leads. */
   public Optional<Hold> leadership() {
-    return Optional.ofNullable(leadership).filter(Hold::isHeld);
+    return Optional.ofNullable(leadership).filter(Hold::enter);
+  }
+
+  private void endTerm() {
+    Optional.ofNullable(leadership).ifPresent(Hold::lose);
   }
 
   /** Leaves the election. A leader hands over as soon as its callbacks have returned. */
   @Override
   public void close() {
     isClosed = true;
-    leadership().ifPresent(Hold::lose);
+    endTerm();
     session.environment.execute(
         () -> {
-          leadership().ifPresent(Hold::lose); // It may have been granted just now.
+          endTerm(); // It may have been granted just now.
           if (term != null) {
             session.claims.withdraw(term);
           }
@@ -64,7 +68,12 @@ public final class Candidacy implements AutoCloseable {
 
   /** Thread: the loop. */
   void stand() {
-    if (!isClosed && !session.isClosed()) {
+    if (isClosed || session.isClosed()) {
+      return;
+    }
+    if (session.claims.isStopped()) {
+      session.suspension.afterResume(this::stand);
+    } else {
       term = new Term();
       session.claims.add(term);
     }
@@ -95,7 +104,9 @@ public final class Candidacy implements AutoCloseable {
 
     @Override
     void refused(Throwable reason) {
-      if (!session.isClosed()) {
+      if (session.claims.isStopped()) {
+        stand();
+      } else {
         log.warn("This process cannot stand for {}: {}", queue.substring(1), reason.getMessage());
         session.environment.schedule(session.leaseNanos, Candidacy.this::stand);
       }

@@ -6,10 +6,12 @@ import io.github.skywalker.coordination.Protocol.Owner;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The locks and leaderships that this process holds or awaits. Rule Y4. Thread: the loop. */
@@ -52,14 +54,21 @@ final class Claims {
   private final Runnable renewSoon;
   private final Set<Claim> all = new LinkedHashSet<>();
   private final Map<Long, Claim> sent = new TreeMap<>();
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** The holds that have ended after {@link #stop}, and under which work may still run. */
+  private final Set<Claim> retained = new LinkedHashSet<>();
+
+  private CompletableFuture<Void> emptied = new CompletableFuture<>();
 
   /** Numbers the attempts and the grants, which tells whether they have preceded a renewal. */
   private long lastNumber;
 
   private long highestToken;
   private boolean isStarted;
-  private boolean isClosing;
+  private boolean isRetaining;
+
+  /** Creates the refusal of new claims; null while they are accepted. */
+  private @Nullable Supplier<NodeException> refusal;
 
   Claims(GroupLink link, Owner owner, BooleanSupplier isLeaseValid, Runnable renewSoon) {
     this.link = link;
@@ -82,8 +91,8 @@ final class Claims {
   }
 
   void add(Claim claim) {
-    if (isClosing) {
-      claim.refused(ProcessSession.closedException());
+    if (refusal != null) {
+      claim.refused(refusal.get());
     } else if (all.add(claim) && isStarted) {
       send(claim);
     }
@@ -133,8 +142,40 @@ final class Claims {
     }
     highestToken = Math.max(highestToken, token);
     claim.grantedAt = ++lastNumber;
-    claim.hold = new Hold(claim.queue, token, isLeaseValid, link, () -> handOver(claim));
+    claim.hold = new Hold(claim.queue, token, isLeaseValid, link, () -> ended(claim));
     claim.granted(claim.hold);
+  }
+
+  private void ended(Claim claim) {
+    if (isStopped()) {
+      retained.add(claim);
+    } else {
+      handOver(claim);
+    }
+    handOverUnused();
+  }
+
+  /** Rule Y3. */
+  private void handOverUnused() {
+    for (Claim claim : List.copyOf(retained)) {
+      Hold hold = Objects.requireNonNull(claim.hold);
+      if (hold.isClosed() || (!isRetaining && !hold.isUsedByCallback())) {
+        retained.remove(claim);
+        handOver(claim);
+      }
+    }
+  }
+
+  /** Sets whether the holds that {@link #stop} ends stay with this process. */
+  void retain(boolean isWanted) {
+    isRetaining = isWanted;
+    handOverUnused();
+  }
+
+  /** Whether work runs under a hold. After {@link #resume}, only the retained ones count. */
+  boolean isInUse(Thread exempt) {
+    return (isRetaining && !isStopped() ? retained : all)
+        .stream().anyMatch(claim -> claim.hold != null && claim.hold.isInUse(exempt));
   }
 
   private void handOver(Claim claim) {
@@ -171,8 +212,8 @@ final class Claims {
   private void forget(Claim claim) {
     all.remove(claim);
     sent.remove(claim.id);
-    if (isClosing && all.isEmpty()) {
-      closed.complete(null);
+    if (isStopped() && all.isEmpty()) {
+      emptied.complete(null);
     }
   }
 
@@ -219,16 +260,26 @@ final class Claims {
     }
   }
 
-  /** Ends all claims. The future completes when the callbacks of all holds have returned. */
-  CompletableFuture<Void> close() {
-    isClosing = true;
+  /** Ends all claims. Refuses new ones. The future completes when all holds are handed over. */
+  CompletableFuture<Void> stop(Supplier<NodeException> reason) {
+    refusal = reason;
     for (Claim claim : List.copyOf(all)) {
       if (claim.hold == null) {
         withdraw(claim);
-        claim.refused(ProcessSession.closedException());
+        claim.refused(reason.get());
       }
     }
     loseAll();
-    return all.isEmpty() ? CompletableFuture.completedFuture(null) : closed;
+    return all.isEmpty() ? CompletableFuture.completedFuture(null) : emptied;
+  }
+
+  boolean isStopped() {
+    return refusal != null;
+  }
+
+  void resume() {
+    refusal = null;
+    emptied.complete(null);
+    emptied = new CompletableFuture<>();
   }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -147,7 +148,7 @@ public final class Coordination implements AutoCloseable {
    */
   public Hold lock(String name, Duration timeout) throws InterruptedException, TimeoutException {
     try {
-      return await(lockAsync(name, timeout), Hold::close);
+      return await(lockAsync(name, timeout), Hold::close).awaited();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof TimeoutException late) {
         throw late;
@@ -180,7 +181,7 @@ public final class Coordination implements AutoCloseable {
    */
   public Optional<Hold> tryLock(String name) throws InterruptedException {
     try {
-      return await(tryLockAsync(name), taken -> taken.ifPresent(Hold::close));
+      return await(tryLockAsync(name), taken -> taken.ifPresent(Hold::close)).map(Hold::awaited);
     } catch (ExecutionException failed) {
       throw refusalOf(failed);
     }
@@ -231,9 +232,53 @@ public final class Coordination implements AutoCloseable {
   }
 
   /**
+   * Lets running work finish, and then gives up all holds until {@link #resume}. From then on,
+   * candidates do not stand, and calls for locks fail. The lease, the map and watches continue.
+   *
+   * <p>This work is awaited, except for that of the calling thread:
+   *
+   * <ul>
+   *   <li>a thread that has taken a lock, until it closes the lock or ends
+   *   <li>a lock from a future, until it is closed, unless it has a callback for its loss
+   *   <li>a virtual thread that has got {@link Candidacy#leadership}, until it ends
+   * </ul>
+   *
+   * <p>The tasks of leaders are interrupted afterwards, and keep their locks until they return.
+   *
+   * @param grace the time after which the holders are told of their loss although work still runs.
+   *     The hand-over still waits for that work, also after {@link #close}.
+   * @param isIdle whether all other work has ended, such as the jobs of a pool of threads. It is
+   *     called repeatedly, and must neither block nor throw.
+   * @return completes when all holds are handed over, or at {@link #resume}
+   * @throws IllegalArgumentException if the time is negative
+   */
+  public CompletableFuture<Void> suspend(Duration grace, BooleanSupplier isIdle) {
+    Objects.requireNonNull(isIdle, "isIdle");
+    if (grace.isNegative()) {
+      throw new IllegalArgumentException("The grace period must not be negative; got " + grace);
+    }
+    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(grace), Long.MAX_VALUE / 4);
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Void> result = session.link.group().newFuture();
+    session.environment.execute(
+        () ->
+            session.suspend(
+                nanos, () -> !session.claims.isInUse(caller) && isIdle.getAsBoolean(), result));
+    return result;
+  }
+
+  /** Ends a {@link #suspend}: the candidates stand again. Does nothing after {@link #close}. */
+  public void resume() {
+    session.environment.execute(session::resume);
+  }
+
+  /**
    * Ends all holds, waits and watches, and then the lease with its keys. Each hold is handed over
-   * as soon as its callbacks have returned. Waits for at most a lease; not at all in the task of a
-   * leader, or in a callback for a loss.
+   * as soon as its callbacks have returned, and a lock also waits for the task that has taken it.
+   * Until then the lease is renewed and the map works, as long as the node or client is open.
+   *
+   * <p>Waits for at most a lease; not at all in the task of a leader, or in a callback for a loss.
+   * To wait without a limit, first wait for {@link #suspend}.
    */
   @Override
   public void close() {
@@ -245,7 +290,8 @@ public final class Coordination implements AutoCloseable {
 
   /** Like {@link #close}, without blocking. The future never fails. */
   public CompletableFuture<Void> closeAsync() {
-    session.environment.execute(session::close);
-    return session.closed.copy();
+    CompletableFuture<Void> result = session.link.group().newFuture();
+    session.environment.execute(() -> session.closeAndAnswer(result));
+    return result;
   }
 }

@@ -3,6 +3,9 @@ package io.github.skywalker.coordination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,13 +14,16 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock that this process holds, or one term as a leader. A hold that has ended never returns.
  *
- * <p>Thread: any. No method blocks.
+ * <p>Thread: any. Only {@link #close} may block.
  */
 public final class Hold implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Hold.class);
 
   /** Present while the thread runs a callback for which a hand-over waits. */
   private static final ThreadLocal<Hold> CALLING = new ThreadLocal<>();
+
+  /** The longest wait for a release. It outlasts a failover with the default lease of the nodes. */
+  static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private enum Phase {
     HELD,
@@ -42,6 +48,12 @@ public final class Hold implements AutoCloseable {
   private final List<Runnable> listeners = new ArrayList<>();
   private int runningListeners;
   private boolean isHandedOver;
+  private boolean isClosed;
+  private boolean isAwaited;
+  private final Users users = new Users();
+
+  /** The hold whose task or callback has taken this lock, or null. */
+  private volatile @Nullable Hold takenIn;
 
   /** The thread that runs the task of a leader, or null. Guarded by `lock`. */
   private @Nullable Thread worker;
@@ -105,10 +117,26 @@ public final class Hold implements AutoCloseable {
     callback.run();
   }
 
-  /** Calls {@link #release}, and does not wait. */
+  /**
+   * Calls {@link #release}. The thread that has got this lock from {@link Coordination#lock} or
+   * {@link Coordination#tryLock} then waits until the lock is free for all processes: for at most
+   * three seconds, or until an interrupt. Any other thread may be an event loop, and does not wait.
+   */
   @Override
   public void close() {
-    var unused = release();
+    CompletableFuture<Void> release = release();
+    synchronized (lock) {
+      if (!isAwaited || !users.contains(Thread.currentThread())) {
+        return;
+      }
+    }
+    try {
+      release.get(RELEASE_NANOS, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException late) {
+      log.debug("The release of {} continues in the background.", this, late);
+    }
   }
 
   /**
@@ -120,11 +148,63 @@ public final class Hold implements AutoCloseable {
   public CompletableFuture<Void> release() {
     synchronized (lock) {
       boolean wasHeld = phase == Phase.HELD;
+      isClosed = true;
       if (Thread.currentThread().equals(worker)) {
         worker = null; // The task may wait for the result.
       }
       end(queue.charAt(0) == Protocol.LOCK ? Phase.UNLOCKED : Phase.LOST);
       return wasHeld ? released.copy() : CompletableFuture.completedFuture(null);
+    }
+  }
+
+  /** Notes that the calling thread has waited for this lock. */
+  Hold awaited() {
+    synchronized (lock) {
+      isAwaited = true;
+      takenIn = CALLING.get();
+      users.add(Thread.currentThread());
+      return this;
+    }
+  }
+
+  /** Like {@link #isHeld}, for a thread that then works as the leader. */
+  boolean enter() {
+    synchronized (lock) {
+      boolean isHeld = isHeld();
+      if (isHeld && Users.isVirtual(Thread.currentThread())) {
+        users.add(Thread.currentThread());
+      }
+      return isHeld;
+    }
+  }
+
+  /** Whether work may be in progress that no task or callback ends. */
+  boolean isInUse(Thread exempt) {
+    synchronized (lock) {
+      if (isClosed || takenIn != null) {
+        return false;
+      }
+      boolean hasUnknownUser = queue.charAt(0) == Protocol.LOCK && !isAwaited;
+      return hasUnknownUser ? listeners.isEmpty() : users.isAnyAliveBesides(exempt);
+    }
+  }
+
+  /** Whether the holder itself has ended the hold. */
+  boolean isClosed() {
+    synchronized (lock) {
+      return isClosed;
+    }
+  }
+
+  /** Whether a task or callback has taken this lock, and may still run. */
+  boolean isUsedByCallback() {
+    Hold outer = takenIn;
+    return outer != null && !outer.isQuiet();
+  }
+
+  private boolean isQuiet() {
+    synchronized (lock) {
+      return isHandedOver;
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -38,10 +39,15 @@ final class ProcessSession {
 
   private static final long START_NANOS = SECONDS.toNanos(10);
 
+  /** So long, the cluster and the group may be starting too, and a failure causes no warning. */
+  private static final long QUIET_NANOS = SECONDS.toNanos(60);
+
   private enum Phase {
     /** Calls wait, so that none sees a lease that has ended while no process was running. */
     STARTING,
     OPEN,
+    /** The lease is renewed and the map works, until all holds are handed over. */
+    CLOSING,
     CLOSED
   }
 
@@ -49,17 +55,24 @@ final class ProcessSession {
   final Environment environment;
   final Owner owner;
   final Claims claims;
+  final Suspension suspension;
   final long leaseNanos;
   final long retryNanos;
   final Set<Watch> watches = new LinkedHashSet<>();
   final List<Runnable> newLeaseListeners = new ArrayList<>();
-  final CompletableFuture<Void> closed;
 
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final long tokensAbove;
+  private final long startedAt;
   private final Repetition renewals;
   private final Sweeper sweeper;
+
+  /** They last as long as the renewals, and report the close of the node or client. */
+  private final List<Watch> ownWatches = new ArrayList<>();
+
   private final Map<Runnable, Environment.Timer> waitingCalls = new LinkedHashMap<>();
   private Phase phase = Phase.STARTING;
+  private boolean hasWarned;
   private Environment.Timer lossTimer = () -> {};
 
   /** The first stamp of the lease in the group; 0 before the first renewal. */
@@ -73,7 +86,6 @@ final class ProcessSession {
 
   ProcessSession(GroupLink link, String process, CoordinationOptions options) {
     this.link = link;
-    this.closed = link.group().newFuture();
     this.environment = link.environment();
     this.owner = new Owner(environment.randomId() | 1, options.lease().toMillis(), process);
     this.leaseNanos = MILLISECONDS.toNanos(owner.millis());
@@ -82,6 +94,8 @@ final class ProcessSession {
     this.validUntil = environment.nanos();
     this.renewals = new Repetition(environment, this::renew);
     this.claims = new Claims(link, owner, this::isValid, renewals::soon);
+    this.suspension = new Suspension(link, claims);
+    this.startedAt = environment.nanos();
     this.sweeper = new Sweeper(link, retryNanos, this::open, this::failed);
   }
 
@@ -95,7 +109,7 @@ final class ProcessSession {
   }
 
   boolean isClosed() {
-    return phase == Phase.CLOSED;
+    return phase == Phase.CLOSING || phase == Phase.CLOSED;
   }
 
   /** The first command waits for an answer of the group, which shows that it has the right type. */
@@ -117,7 +131,9 @@ final class ProcessSession {
             afterGap.run();
           }
         };
-    new Watch(this, key, follower, environment::execute).subscribe();
+    Watch watch = new Watch(this, key, follower, environment::execute);
+    ownWatches.add(watch);
+    watch.subscribe();
   }
 
   private void grantArrived(ByteBuffer event) {
@@ -140,7 +156,7 @@ final class ProcessSession {
   }
 
   private void renewed(ByteBuffer output, long sentAt, long mark) {
-    if (isClosed()) {
+    if (phase == Phase.CLOSED) {
       return;
     }
     long stamp = output.getLong();
@@ -156,6 +172,7 @@ final class ProcessSession {
     claims.reconcile(inGroup, mark);
 
     problem = "";
+    hasWarned = false;
     if (firstStamp != 0 && firstStamp != stamp) {
       log.warn("The lease of {} had ended, with its keys. It has a new one.", owner.process());
       newLeaseListeners.forEach(environment::callBack);
@@ -178,8 +195,17 @@ final class ProcessSession {
     String text = String.valueOf(failure.getMessage());
     if (failure instanceof FeedException end && end.reason() == FeedException.Reason.CLOSED) {
       close();
+      stopRenewals(); // The node or client is closed.
+      closed.complete(null);
     } else if (!isClosed()) {
-      if (problem.isEmpty()) {
+      boolean isRefused =
+          failure instanceof FeedException end && end.reason() == FeedException.Reason.REFUSED;
+      boolean isEarly =
+          !isRefused && phase == Phase.STARTING && environment.nanos() - startedAt < QUIET_NANOS;
+      if (isEarly && problem.isEmpty()) {
+        log.info("The coordination waits for the group {}.", link.group().name());
+      } else if (!isEarly && !hasWarned) {
+        hasWarned = true;
         log.warn("The coordination cannot use the group {}: {}", link.group().name(), text);
       }
       problem = text;
@@ -211,7 +237,10 @@ final class ProcessSession {
    */
   <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
     CompletableFuture<T> result = link.group().newFuture();
-    Runnable task = () -> link.deliver(phase == Phase.OPEN ? call.get() : refusal(), result);
+    Runnable task =
+        () ->
+            link.deliver(
+                phase == Phase.OPEN || phase == Phase.CLOSING ? call.get() : refusal(), result);
     environment.execute(
         () -> {
           if (phase == Phase.STARTING) {
@@ -234,40 +263,81 @@ final class ProcessSession {
         isClosed() ? closedException() : new NodeException(Status.UNAVAILABLE, late));
   }
 
-  /** Stops the renewals, so that a callback that hangs delays the successors by at most a lease. */
-  void close() {
+  void suspend(long graceNanos, BooleanSupplier hasWorkEnded, CompletableFuture<Void> result) {
+    if (isClosed()) {
+      link.deliver(closed, result);
+    } else {
+      suspension.begin(graceNanos, hasWorkEnded, result);
+    }
+  }
+
+  void resume() {
+    if (!isClosed()) {
+      suspension.resume();
+    }
+  }
+
+  boolean allows(Watch watch) {
+    return !isClosed() || (phase == Phase.CLOSING && ownWatches.contains(watch));
+  }
+
+  /** Closes the session, and completes the result after that, or after a lease. */
+  void closeAndAnswer(CompletableFuture<Void> result) {
+    close();
+    Runnable answer = () -> environment.callBack(() -> result.complete(null));
+    Environment.Timer limit =
+        environment.schedule(
+            leaseNanos,
+            () -> {
+              if (phase == Phase.CLOSING) {
+                log.warn(
+                    "{} is closed, but work under its holds has not ended. It renews its lease"
+                        + " until then, or until its node or client is closed.",
+                    owner.process());
+              }
+              answer.run();
+            });
+    var unused = closed.thenRun(limit::cancel).thenRun(answer);
+  }
+
+  /** Rule Y3. */
+  private void close() {
     if (isClosed()) {
       return;
     }
+    phase = Phase.CLOSING;
+    sweeper.stop();
+    suspension.endGrace();
+    watches.stream().filter(watch -> !allows(watch)).forEach(Watch::close);
+    var unused = claims.stop(ProcessSession::closedException).thenRun(this::endLease);
+  }
+
+  private void stopRenewals() {
     phase = Phase.CLOSED;
     renewals.stop();
-    sweeper.stop();
+    suspension.cancel();
     lossTimer.cancel();
     runWaitingCalls();
-    watches.forEach(Watch::close);
-    Environment.Timer limit = environment.schedule(leaseNanos, this::finish);
-    Runnable done =
-        () -> {
-          limit.cancel();
-          finish();
-        };
+    ownWatches.forEach(Watch::close);
+  }
+
+  /** The wait is short, because the last node of a cluster that stops has no majority. */
+  private void endLease() {
+    stopRenewals();
+    if (!renewals.hasBegun()) {
+      closed.complete(null);
+      return;
+    }
+    Environment.Timer limit =
+        environment.schedule(Math.min(leaseNanos, Hold.RELEASE_NANOS), () -> closed.complete(null));
+    var unused = closed.thenRun(limit::cancel);
     link.then(
-        claims.close().thenCompose(none -> endLease()),
-        none -> done.run(),
+        link.propose(
+            new Bytes().tag(Protocol.END_LEASE).number(owner.lease()).number(Protocol.ANY)),
+        none -> closed.complete(null),
         failure -> {
           log.info("The lease of {} ends by itself: {}", owner.process(), failure.getMessage());
-          done.run();
+          closed.complete(null);
         });
-  }
-
-  private CompletableFuture<?> endLease() {
-    return renewals.hasBegun()
-        ? link.propose(
-            new Bytes().tag(Protocol.END_LEASE).number(owner.lease()).number(Protocol.ANY))
-        : CompletableFuture.completedFuture(null);
-  }
-
-  private void finish() {
-    environment.callBack(() -> closed.complete(null));
   }
 }

@@ -160,8 +160,15 @@ public final class SharedMap {
   }
 
   Watch follow(byte[] prefix, Differences changes) {
-    Watch watch = new Watch(session, prefix, changes, session.environment::callBack);
-    session.environment.execute(watch::subscribe);
+    // Calls pass through the loop, so that a subscription ends only after the watch observes it.
+    Environment environment = session.environment;
+    Watch watch =
+        new Watch(
+            session,
+            prefix,
+            changes,
+            call -> environment.execute(() -> environment.callBack(call)));
+    environment.execute(watch::subscribe);
     return watch;
   }
 }

@@ -68,7 +68,7 @@ public final class Watch implements AutoCloseable {
 
   /** Thread: the loop. */
   void subscribe() {
-    if (isClosed || session.isClosed()) {
+    if (isClosed || !session.allows(this)) {
       close();
       return;
     }

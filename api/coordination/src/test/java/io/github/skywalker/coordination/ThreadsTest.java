@@ -194,4 +194,43 @@ class ThreadsTest {
     assertEquals(200, tokens.size());
     assertEquals(tokens.stream().distinct().sorted().toList(), tokens);
   }
+
+  @Test
+  void aCloseKeepsTheLeaseAndTheLocksOfATaskThatNeedsLongerThanALease() throws Exception {
+    CoordinationOptions brief = CoordinationOptions.DEFAULT.withLease(Duration.ofSeconds(3));
+    CountDownLatch mayReturn = new CountDownLatch(1);
+    CompletableFuture<Hold> locked = new CompletableFuture<>();
+    try (Coordination b = open("b")) {
+      Coordination a = Coordination.open(client.group("jobs"), "a", brief);
+      a.campaign(
+          "slow",
+          leadership -> {
+            locked.complete(a.lock("batch", MINUTE));
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            mayReturn.await();
+            a.map().put("last batch", "done").join();
+          });
+      locked.get(30, SECONDS);
+      Candidacy next = b.campaign("slow");
+
+      a.close();
+      assertThrows(TimeoutException.class, () -> b.lock("batch", brief.lease()));
+      assertEquals(Optional.empty(), next.leadership());
+      mayReturn.countDown();
+      b.lock("batch", MINUTE).close();
+      Wait.seconds(30).until(() -> next.leadership().isPresent());
+      assertTrue(b.map().get("last batch").join().isPresent());
+    }
+  }
+
+  @Test
+  void aLockIsFreeForOtherNodesWhenItsCloseHasReturned() throws Exception {
+    try (Coordination a = open("a");
+        Coordination b = Coordination.open(cluster.node(1).group("jobs"), "b")) {
+      for (int i = 0; i < 150; i++) {
+        a.tryLock("in turns").orElseThrow().close();
+        b.tryLock("in turns").orElseThrow().close();
+      }
+    }
+  }
 }
