@@ -4,6 +4,7 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.OptionNames;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.LinkedHashSet;
@@ -36,11 +37,15 @@ final class ClientConnections {
   /** Returns the reason to refuse a further client; null if there is none. */
   @Nullable String refusal() {
     if (maxClients == 0) {
-      return "this node accepts no clients; set ManagedOptions.maxClients";
+      return "this node accepts no clients; set " + OptionNames.of("ManagedOptions.maxClients");
     }
     return open.size() < maxClients
         ? null
-        : "the limit of " + maxClients + " clients is reached (ManagedOptions.maxClients)";
+        : "the limit of "
+            + maxClients
+            + " clients is reached ("
+            + OptionNames.of("ManagedOptions.maxClients")
+            + ")";
   }
 
   boolean hasPolicy() {

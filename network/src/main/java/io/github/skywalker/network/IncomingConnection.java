@@ -108,8 +108,11 @@ final class IncomingConnection extends Connection {
     if (flaw == null && hello.getClient()) {
       flaw = clients.refusal();
     }
-    if (flaw == null && visitors == null && asksForNote(hello)) {
-      // A program provides its note just after its node has started, and the visitor asks again.
+    if (flaw == null
+        && visitors == null
+        && (incomingConnections.isManaged() || asksForNote(hello))) {
+      // The card or the note is provided just after the network has started. The visitor asks
+      // again.
       Hello later = Handshake.refusal(Verdict.refused(RefusalKind.OTHER_REASON, "it is starting"));
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), later))
@@ -117,7 +120,7 @@ final class IncomingConnection extends Connection {
       return;
     }
     if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
-      refused(flaw != null ? flaw : "this node is starting, or lacks NodeOptions.managed");
+      refused(flaw != null ? flaw : "this node lacks NodeOptions.managed");
       return;
     }
     Hello answer =

@@ -27,6 +27,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   private final int maxFrameBytes;
   private final int maxConnections;
   private final int maxHelloBytes;
+  private final boolean isManaged;
   private final ClientConnections clients;
   private final Set<IncomingConnection> greeting = new LinkedHashSet<>();
   private final Set<IncomingConnection> open = new LinkedHashSet<>();
@@ -52,9 +53,13 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     this.receiver = receiver;
     this.maxFrameBytes = options.maxFrameBytes();
     this.maxConnections = options.maxConnections();
-    this.maxHelloBytes =
-        options.managed().isPresent() ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
+    this.isManaged = options.managed().isPresent();
+    this.maxHelloBytes = isManaged ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
     this.clients = new ClientConnections(loops, options, timeouts, reporter);
+  }
+
+  boolean isManaged() {
+    return isManaged;
   }
 
   @Override

@@ -7,14 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports that a peer cannot be reached. The first warning follows after a few seconds, because
- * nodes that are started together cannot reach each other at first. Later warnings follow after
- * growing pauses. Thread: network loop, except {@link #reason}.
+ * Reports that a peer cannot be reached. The first line follows after a few seconds, because nodes
+ * that are started together cannot reach each other at first. It is no warning, because a restart
+ * of the peer also takes that long. Warnings follow after growing pauses. Thread: network loop,
+ * except {@link #reason}.
  */
 final class Outage {
 
-  /** The time after the first failure until the first warning. */
-  static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** The time after the first failure until the first line. */
+  static final long FIRST_LINE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long GROWTH = 12;
   private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -35,14 +36,16 @@ final class Outage {
     if (!isOpen) {
       isOpen = true;
       since = now;
-      pauseNanos = FIRST_WARNING_NANOS;
+      pauseNanos = FIRST_LINE_NANOS;
       nextWarning = now + pauseNanos;
     } else if (now - nextWarning >= 0) {
-      log.warn(
-          "Node {} has been unreachable for {} s: {}. This node keeps trying to connect.",
-          peer,
-          TimeUnit.NANOSECONDS.toSeconds(now - since),
-          reason);
+      String line = "Node {} has been unreachable for {} s: {}. This node keeps trying to connect.";
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(now - since);
+      if (pauseNanos == FIRST_LINE_NANOS) {
+        log.info(line, peer, seconds, reason);
+      } else {
+        log.warn(line, peer, seconds, reason);
+      }
       pauseNanos = Math.min(pauseNanos * GROWTH, MAX_PAUSE_NANOS);
       nextWarning = now + pauseNanos;
     }

@@ -28,7 +28,7 @@ final class OutageTest {
       outage.ended();
       fail(outage, 10, 14);
 
-      assertEquals(List.of(), lines.texts());
+      assertEquals(0, lines.count("unreachable"));
     }
   }
 
@@ -37,8 +37,9 @@ final class OutageTest {
     try (LogLines lines = new LogLines(Outage.class)) {
       fail(new Outage(), 0, 1_000);
 
+      assertEquals(1, lines.count("INFO", "unreachable for 5 s"));
       assertEquals(
-          List.of(5, 65, 785).stream()
+          List.of(65, 785).stream()
               .map(
                   seconds ->
                       "Node 2=host:7000 has been unreachable for "

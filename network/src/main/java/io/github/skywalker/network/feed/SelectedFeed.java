@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,11 +105,15 @@ class SelectedFeed implements Feed {
   public FeedSubscription listen(FeedListener listener) {
     SubscriberQueue queue = new SubscriberQueue(requireNonNull(listener, "listener"), executor);
     CompletableFuture<Void> started = new CompletableFuture<>();
+    AtomicBoolean isEndObserved = new AtomicBoolean();
     var unused =
         queue.ended.whenComplete(
             (nothing, failure) -> {
               if (failure instanceof FeedException end) {
-                if (end.reason() != FeedException.Reason.CLOSED) {
+                // A program that handles the end may be waiting for the creation of the group.
+                boolean isExpected =
+                    end.reason() == FeedException.Reason.NO_GROUP && isEndObserved.get();
+                if (end.reason() != FeedException.Reason.CLOSED && !isExpected) {
                   log.warn("{}", end.getMessage());
                 }
               } else if (failure != null) {
@@ -122,7 +127,7 @@ class SelectedFeed implements Feed {
             });
     queue.request(Long.MAX_VALUE);
     feeds.start(selection, queue, started);
-    return new Handle(queue, started, queue.ended.copy());
+    return new Handle(queue, started, queue.ended.copy(), isEndObserved);
   }
 
   @Override
@@ -131,8 +136,17 @@ class SelectedFeed implements Feed {
   }
 
   private record Handle(
-      SubscriberQueue queue, CompletableFuture<Void> started, CompletableFuture<Void> ended)
+      SubscriberQueue queue,
+      CompletableFuture<Void> started,
+      CompletableFuture<Void> end,
+      AtomicBoolean isEndObserved)
       implements FeedSubscription {
+    @Override
+    public CompletableFuture<Void> ended() {
+      isEndObserved.set(true);
+      return end;
+    }
+
     @Override
     public void close() {
       queue.cancel();

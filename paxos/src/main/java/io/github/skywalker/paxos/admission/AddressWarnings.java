@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.admission;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.util.OptionNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
@@ -31,7 +32,11 @@ public final class AddressWarnings {
               + ": "
               + self.host()
               + " is a wildcard address. Name an address of this computer"
-              + " in NodeOptions.self, and set NodeOptions.listen to "
+              + " in "
+              + OptionNames.of("NodeOptions.self")
+              + ", and set "
+              + OptionNames.of("NodeOptions.listen")
+              + " to "
               + self.host()
               + ".");
     }

@@ -25,6 +25,7 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,7 +74,9 @@ final class Joining {
   private static final int MAX_CALLS_TO_ONE_ADDRESS = 2;
 
   private static final String AWAITS_ORDER =
-      "it may only join an existing cluster (ManagedOptions.mayFound). If the cluster is new, run"
+      "it may only join an existing cluster ("
+          + OptionNames.of("ManagedOptions.mayFound")
+          + "). If the cluster is new, run"
           + " \"skywalker init\" once";
 
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
@@ -161,8 +164,9 @@ final class Joining {
     if (mayFound && delayNanos > 0) {
       log.info(
           "Empty nodes with these options found a cluster by themselves, so lost disks can cause a"
-              + " second cluster. In production, set ManagedOptions.mayFound(false), or the option"
-              + " --join-only. A new cluster is then founded with the operation \"init\".");
+              + " second cluster. In production, set {}. A new cluster is then founded with the"
+              + " operation \"init\".",
+          OptionNames.of("ManagedOptions.mayFound(false), or the option --join-only"));
     }
     call();
   }
@@ -346,9 +350,10 @@ final class Joining {
                   } else if (!card.getClusterId().isEmpty() && warned.add(address)) {
                     log.error(
                         "The node at the join address {} belongs to another cluster than this node."
-                            + " The two refuse each other. Correct ManagedOptions.join, or empty"
+                            + " The two refuse each other. Correct {}, or empty"
                             + " the data directories of the wrong cluster.",
-                        address);
+                        address,
+                        OptionNames.of("ManagedOptions.join"));
                   }
                 },
                 loop);

@@ -59,6 +59,7 @@ import io.github.skywalker.paxos.masters.MasterPreferences;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.monitoring.PeerReplicas;
+import io.github.skywalker.paxos.monitoring.SizeCheck;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -115,6 +116,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final RunLoop loop;
   private final Clock clock;
   private final long periodNanos;
+  private final SizeCheck size = new SizeCheck();
   private final Duration catchUpTime;
   private final Network network;
   private final JoinedCluster cluster;
@@ -382,6 +384,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       }
       if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
         phase = Phase.STARTED;
+        size.check(() -> view.catalog().nodes().count());
       }
       holds.check(catalog.view().leads(), now);
       couriers.check();

@@ -29,6 +29,9 @@ public final class ServiceMonitor {
   /** The shortest time between two warnings, when further groups have lost their master. */
   static final long MIN_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** So long after its start, a node may wait for the start of the others without a warning. */
+  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long GROWTH = 10;
 
@@ -42,6 +45,7 @@ public final class ServiceMonitor {
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
   private final Clock clock;
+  private final long startedAt;
 
   /** The groups without a master, with the time at which that was noticed. */
   private final Map<Integer, Long> since = new HashMap<>();
@@ -62,6 +66,7 @@ public final class ServiceMonitor {
   public ServiceMonitor(Supplier<Map<Finding, SortedSet<Integer>>> findings, Clock clock) {
     this.findings = findings;
     this.clock = clock;
+    this.startedAt = clock.nanos();
   }
 
   /** Checks the groups, unless it has done so a short time ago. */
@@ -111,12 +116,15 @@ public final class ServiceMonitor {
             problems.add(new Health.Problem(named, finding.reason()).toString());
           }
         });
-    log.warn(
+    String line =
         "For {} s, this node has not been able to serve {} of its groups. Proposals and"
-            + " linearizable reads wait. {}",
-        TimeUnit.NANOSECONDS.toSeconds(now - outageSince),
-        lasting.size(),
-        problems);
+            + " linearizable reads wait. {}";
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(now - outageSince);
+    if (now - startedAt < START_NANOS) {
+      log.info(line, seconds, lasting.size(), problems);
+    } else {
+      log.warn(line, seconds, lasting.size(), problems);
+    }
     warned = lasting;
     lastWarning = now;
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -10,6 +11,7 @@ import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.ReadySignal;
 import io.github.skywalker.paxos.monitoring.ReplicaCheck;
 import io.github.skywalker.paxos.monitoring.ServiceMonitor;
+import io.github.skywalker.paxos.monitoring.SizeCheck;
 import io.github.skywalker.paxos.monitoring.StatisticsReader;
 import io.github.skywalker.paxos.monitoring.WarningLog;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -24,6 +26,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,9 @@ public final class NodeMonitors {
 
   private static final int NAMED_TARGETS = 5;
 
+  /** The time in which a program opens its static groups, and they learn their members. */
+  private static final long SETTLING_NANOS = 5_000_000_000L;
+
   public final LinkWatch links;
   public final ReplicaCheck replicas;
   public final HealthCheck health;
@@ -49,6 +55,8 @@ public final class NodeMonitors {
   private final TimeCheck time;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
+  private final SizeCheck size = new SizeCheck();
+  private final BooleanSupplier isSizeKnown;
   private final VolumeKeeper volume;
   private final LogStore log;
   private final BacklogBudget backlogs;
@@ -87,6 +95,9 @@ public final class NodeMonitors {
     this.warningLog = new WarningLog(replicas::warnings, clock);
     this.ready = new ReadySignal(health, loops.ofHeartbeats(), clock, loops.callbacks());
     this.service = new ServiceMonitor(health::findings, clock);
+    long settledAt = clock.nanos() + SETTLING_NANOS;
+    boolean isStatic = resources.options().managed().isEmpty();
+    this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;
     this.statistics = new StatisticsReader(groups.values(), services, health, certificate);
   }
 
@@ -167,5 +178,16 @@ public final class NodeMonitors {
     warningLog.check();
     time.check();
     certificate.check();
+    if (isSizeKnown.getAsBoolean()) {
+      size.check(this::countMembers);
+    }
+  }
+
+  private long countMembers() {
+    return groups.stream()
+        .flatMap(group -> group.membership().members().stream())
+        .map(Member::nodeId)
+        .distinct()
+        .count();
   }
 }

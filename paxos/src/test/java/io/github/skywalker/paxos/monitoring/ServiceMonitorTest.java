@@ -46,7 +46,7 @@ final class ServiceMonitorTest {
   @Test
   void thousandsOfGroupsAreReportedInOneLine() {
     try (LogLines log = new LogLines(ServiceMonitor.class)) {
-      pass(10);
+      pass(60);
       lose(0, 10_000);
       pass(4);
       assertEquals(List.of(), log.texts(), "an election may take this long");
@@ -61,6 +61,7 @@ final class ServiceMonitorTest {
   @Test
   void theWarningIsRepeatedRarely() {
     try (LogLines log = new LogLines(ServiceMonitor.class)) {
+      pass(60);
       lose(0, 1);
       pass(3600);
       assertEquals(3, log.texts().size(), () -> log.texts().toString());
@@ -83,6 +84,7 @@ final class ServiceMonitorTest {
   @Test
   void eachOutageIsReportedAgain() {
     try (LogLines log = new LogLines(ServiceMonitor.class)) {
+      pass(60);
       for (int outage = 1; outage <= 3; outage++) {
         lose(0, 1);
         pass(12);
@@ -100,6 +102,18 @@ final class ServiceMonitorTest {
       findings.put(new Finding(Kind.STOPPED, "halted"), new TreeSet<>(List.of(2)));
       pass(100);
       assertEquals(List.of(), log.texts());
+    }
+  }
+
+  @Test
+  void aNodeThatStartsBeforeTheOthersWarnsOnlyAfterAMinute() {
+    try (LogLines log = new LogLines(ServiceMonitor.class)) {
+      lose(0, 1);
+      pass(59);
+      assertEquals(1, log.count("INFO", "no majority"));
+      assertEquals(List.of(), log.texts());
+      pass(10);
+      assertEquals(1, log.texts().size());
     }
   }
 }

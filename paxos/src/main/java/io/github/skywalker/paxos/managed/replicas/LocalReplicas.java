@@ -26,6 +26,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.OptionNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -292,7 +293,8 @@ public final class LocalReplicas {
       throw new IOException(
           "this node lacks the type \""
               + row.getType()
-              + "\". Add it to ManagedOptions.groupTypes");
+              + "\". Add it to "
+              + OptionNames.of("ManagedOptions.groupTypes"));
     }
     return type;
   }
