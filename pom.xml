@@ -98,6 +98,8 @@
     <shedlock.version>7.10.1</shedlock.version>
     <spring.version>7.1.1</spring.version>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <!-- .ci/spring also tests this version. -->
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
 
     <!-- Dependencies of examples and tests only. -->
     <archunit.version>1.5.1</archunit.version>

@@ -14,8 +14,6 @@ module io.github.skywalker.spring {
   requires static io.github.skywalker.paxos.admin;
   requires static net.javacrumbs.shedlock.core;
   requires static org.jspecify;
-  requires static spring.boot.actuator;
-  requires static spring.boot.health;
 
   exports io.github.skywalker.spring;
 

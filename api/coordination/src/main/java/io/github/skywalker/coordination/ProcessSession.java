@@ -63,7 +63,6 @@ final class ProcessSession {
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final long tokensAbove;
-  private final long startedAt;
   private final Repetition renewals;
   private final Sweeper sweeper;
 
@@ -73,6 +72,7 @@ final class ProcessSession {
   private final Map<Runnable, Environment.Timer> waitingCalls = new LinkedHashMap<>();
   private Phase phase = Phase.STARTING;
   private boolean hasWarned;
+  private long failingSince;
   private Environment.Timer lossTimer = () -> {};
 
   /** The first stamp of the lease in the group; 0 before the first renewal. */
@@ -95,7 +95,6 @@ final class ProcessSession {
     this.renewals = new Repetition(environment, this::renew);
     this.claims = new Claims(link, owner, this::isValid, renewals::soon);
     this.suspension = new Suspension(link, claims);
-    this.startedAt = environment.nanos();
     this.sweeper = new Sweeper(link, retryNanos, this::open, this::failed);
   }
 
@@ -198,10 +197,13 @@ final class ProcessSession {
       stopRenewals(); // The node or client is closed.
       closed.complete(null);
     } else if (!isClosed()) {
+      if (problem.isEmpty()) {
+        failingSince = environment.nanos();
+      }
       boolean isRefused =
           failure instanceof FeedException end && end.reason() == FeedException.Reason.REFUSED;
       boolean isEarly =
-          !isRefused && phase == Phase.STARTING && environment.nanos() - startedAt < QUIET_NANOS;
+          !isRefused && phase == Phase.STARTING && environment.nanos() - failingSince < QUIET_NANOS;
       if (isEarly && problem.isEmpty()) {
         log.info("The coordination waits for the group {}.", link.group().name());
       } else if (!isEarly && !hasWarned) {

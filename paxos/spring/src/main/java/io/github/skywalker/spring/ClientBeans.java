@@ -7,6 +7,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 
 /** The beans of an instance that is a client. It also starts while the cluster is down. */
@@ -24,7 +25,8 @@ class ClientBeans {
     try {
       return setup.client(customizers.orderedStream().toList()).start();
     } catch (IOException failed) {
-      throw new IOException("The client cannot use skywalker.tls: " + failed.getMessage(), failed);
+      throw new IOException(
+          "The client cannot use skywalker.tls: " + Property.reasonOf(failed), failed);
     }
   }
 
@@ -34,6 +36,7 @@ class ClientBeans {
   }
 
   @Bean
+  @Primary
   Coordination skywalkerCoordination(Client client, Environment environment) {
     String host = environment.getProperty("HOSTNAME", "client");
     return setup.openCoordination(client::group, host + "/" + ProcessHandle.current().pid());

@@ -2,8 +2,10 @@ package io.github.skywalker.spring;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,8 @@ final class GroupCreator implements AutoCloseable {
   /** The groups that are not created yet, each with the reason. */
   private final Map<String, String> missing = new ConcurrentSkipListMap<>();
 
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final Startup startup = new Startup();
   private volatile boolean isClosed;
 
   private GroupCreator(Groups groups, int replicas) {
@@ -66,7 +70,15 @@ final class GroupCreator implements AutoCloseable {
 
   private void failed(String name, Throwable failure) {
     String reason = String.valueOf(failure.getMessage());
-    if (!reason.equals(missing.put(name, reason)) && !isClosed) {
+    boolean isNew = !reason.equals(missing.put(name, reason));
+    if (isClosed) {
+      return;
+    }
+    if (startup.isRecent()) {
+      if (isNew) {
+        log.info("The group {} is not created yet: {}", name, reason);
+      }
+    } else if (warned.add(name) || isNew) {
       log.warn("The group {} cannot be created yet: {}", name, reason);
     }
   }

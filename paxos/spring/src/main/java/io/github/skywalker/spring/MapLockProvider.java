@@ -18,6 +18,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The locks of ShedLock, as entries of the map that expire. They do not end with the lease of their
@@ -39,15 +40,30 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
   private final SharedMap map;
+  private final JobLocks jobs;
+  private final Startup startup = new Startup();
+  private volatile boolean hasAnswered;
   private volatile boolean isClosed;
 
-  MapLockProvider(SharedMap map) {
+  MapLockProvider(SharedMap map, JobLocks jobs) {
+    this.jobs = jobs;
     this.map = map;
   }
 
   @Override
   public Optional<SimpleLock> lock(LockConfiguration wanted) {
-    return new Lock(wanted, UUID.randomUUID().toString()).take();
+    UUID attempt = UUID.randomUUID();
+    Optional<SimpleLock> lock = Optional.empty();
+    try {
+      if (jobs.begin(attempt)) {
+        lock = new Lock(wanted, attempt).take();
+      }
+      return lock;
+    } finally {
+      if (lock.isEmpty()) {
+        jobs.end(attempt);
+      }
+    }
   }
 
   /** Ends the repetitions in the background. */
@@ -64,26 +80,35 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private final class Lock extends AbstractSimpleLock {
     private final String key;
     private final String owner;
+    private final UUID attempt;
 
-    Lock(LockConfiguration configuration, String owner) {
+    Lock(LockConfiguration configuration, UUID attempt) {
       super(configuration);
       this.key = PREFIX + configuration.getName();
-      this.owner = owner;
+      this.owner = attempt.toString();
+      this.attempt = attempt;
     }
 
     Optional<SimpleLock> take() {
       Duration atMost = lockConfiguration.getLockAtMostFor();
+      boolean isFirst = !hasAnswered && startup.isRecent();
       boolean isTaken;
       try {
         isTaken = map.compareAndSet(key, SharedMap.ABSENT, owner, expiryAfter(atMost)).join();
       } catch (CompletionException failed) {
         abandon();
+        if (isFirst) {
+          log.info("The job {} is skipped, because the cluster has not started yet.", key);
+          return Optional.empty();
+        }
         throw new LockException("The lock " + key + " cannot be taken", failed);
       }
+      hasAnswered = true;
       // The entry may have been written long before its result has arrived.
       Duration left = timeUntil(lockConfiguration.getLockAtMostUntil());
       if (isTaken && left.compareTo(atMost.dividedBy(2)) < 0) {
-        log.warn("The job {} is skipped: its lock took more than half of lockAtMostFor.", key);
+        log.atLevel(isFirst ? Level.INFO : Level.WARN)
+            .log("The job {} is skipped: its lock took more than half of lockAtMostFor.", key);
         abandon();
         return Optional.empty();
       }
@@ -102,6 +127,8 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
       } catch (CompletionException failed) {
         log.warn("The lock {} is freed later: {}", key, String.valueOf(failed.getCause()));
         freeInBackground(end);
+      } finally {
+        jobs.end(attempt);
       }
     }
 
@@ -109,7 +136,7 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
     protected Optional<SimpleLock> doExtend(LockConfiguration next) {
       try {
         return keepUntil(next.getLockAtMostUntil()).join()
-            ? Optional.of(new Lock(next, owner))
+            ? Optional.of(new Lock(next, attempt))
             : Optional.empty();
       } catch (CompletionException failed) {
         throw new LockException("The lock " + key + " cannot be extended", failed);

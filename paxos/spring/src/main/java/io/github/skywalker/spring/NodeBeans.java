@@ -10,6 +10,8 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +27,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -76,7 +79,7 @@ class NodeBeans {
       throw new IOException(
           "The node cannot start with its skywalker.data-directory, skywalker.address,"
               + " skywalker.listen and skywalker.tls: "
-              + failed.getMessage(),
+              + Property.reasonOf(failed),
           failed);
     }
   }
@@ -104,6 +107,7 @@ class NodeBeans {
 
   /** The creator is a parameter only so that it starts first. */
   @Bean
+  @Primary
   Coordination skywalkerCoordination(Node node, GroupCreator creator) {
     return setup.openCoordination(node::group, Address.of(node.self()).toString());
   }
@@ -123,24 +127,41 @@ class NodeBeans {
       throw Property.invalid(
           "admin.address", address, "Add the dependency io.github.skywalker:skywalker-admin.");
     }
-    return Admin.start(node, address, properties.admin().tokenFile());
+    return Admin.start(node, address, properties.admin().tokenFile(), setup.isAlone());
   }
 
   /** Is loaded only if the application has the admin server. */
   private static final class Admin {
-    static AutoCloseable start(Node node, String address, @Nullable Path tokenFile) {
-      AdminOptions options =
-          Property.parse(
-              "admin.address", address, own -> AdminOptions.at(Property.localAddress(own)));
+    static AutoCloseable start(
+        Node node, String address, @Nullable Path tokenFile, boolean isAlone) {
+      InetSocketAddress local = Property.parse("admin.address", address, Property::localAddress);
       try {
-        options = tokenFile == null ? options : options.withTokenFile(tokenFile);
-      } catch (IOException failed) {
-        throw Property.invalid("admin.token-file", tokenFile, failed.toString());
-      }
-      try {
-        return AdminServer.start(node, options);
+        try {
+          return AdminServer.start(node, options(local, tokenFile));
+        } catch (IOException failed) {
+          if (!isAlone || !(failed.getCause() instanceof BindException)) {
+            throw failed;
+          }
+          // Spring keeps the contexts of earlier tests open.
+          AdminServer server =
+              AdminServer.start(
+                  node, options(new InetSocketAddress(local.getAddress(), 0), tokenFile));
+          log.info(
+              "skywalker.admin.address is in use, so this instance takes the port {}.",
+              server.address().getPort());
+          return server;
+        }
       } catch (IOException failed) {
         throw Property.invalid("admin.address", address, String.valueOf(failed.getMessage()));
+      }
+    }
+
+    private static AdminOptions options(InetSocketAddress address, @Nullable Path tokenFile) {
+      AdminOptions options = Property.parse("admin.address", address, own -> AdminOptions.at(own));
+      try {
+        return tokenFile == null ? options : options.withTokenFile(tokenFile);
+      } catch (IOException failed) {
+        throw Property.invalid("admin.token-file", tokenFile, failed.toString());
       }
     }
   }

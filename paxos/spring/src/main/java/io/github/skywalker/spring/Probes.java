@@ -1,76 +1,59 @@
 package io.github.skywalker.spring;
 
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.endpoint.SecurityContext;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.health.actuate.endpoint.AdditionalHealthEndpointPath;
-import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
-import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
-import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
-import org.springframework.boot.health.actuate.endpoint.HttpCodeStatusMapper;
-import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
-import org.springframework.core.env.Environment;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /**
- * Adds the indicators of the starter to the health groups {@code readiness} and {@code liveness}. A
- * group whose members the application has chosen stays as it is.
+ * Adds indicators to the health groups {@code readiness} and {@code liveness}, with defaults for
+ * the properties of these groups. A group whose members the application has chosen stays as it is.
  */
-record Probes(Environment environment) implements HealthEndpointGroupsPostProcessor {
-  private static final Map<String, String> INDICATORS =
-      Map.of("readiness", "skywalker", "liveness", "skywalkerLiveness");
+record Probes(ConfigurableEnvironment environment, BeanDefinitionRegistry beans) {
 
-  @Override
-  public HealthEndpointGroups postProcessHealthEndpointGroups(HealthEndpointGroups groups) {
-    Map<String, HealthEndpointGroup> all = new LinkedHashMap<>();
-    for (String name : groups.getNames()) {
-      HealthEndpointGroup group = groups.get(name);
-      String indicator = INDICATORS.get(name);
-      if (group != null) {
-        all.put(name, indicator == null || isChosen(name) ? group : new Extended(group, indicator));
+  /** The behaviour of a probe without properties. With some, it would follow the whole endpoint. */
+  private static final Map<String, String> OF_A_PROBE =
+      Map.of(
+          ".show-details", "never",
+          ".show-components", "never",
+          ".status.order", "down,out-of-service,up,unknown",
+          ".status.http-mapping.down", "503",
+          ".status.http-mapping.out-of-service", "503");
+
+  void include(String group, String indicator) {
+    String prefix = "management.endpoint.health.group." + group;
+    boolean hasProbe =
+        beans.containsBeanDefinition(group + "StateHealthIndicator")
+            && environment.getProperty(
+                "management.endpoint.health.probes.enabled", Boolean.class, true);
+    if (!hasProbe || isSet(prefix + ".include") || isSet(prefix + ".exclude")) {
+      return;
+    }
+    Map<String, Object> defaults = new HashMap<>();
+    if (!isSet(prefix)) {
+      OF_A_PROBE.forEach((name, value) -> defaults.put(prefix + name, value));
+    } else if (String.valueOf(SpringBootVersion.getVersion()).matches("(3|4\\.[01])\\..*")) {
+      return; // Before Spring Boot 4.2, a group with other properties includes all indicators.
+    }
+    defaults.put(prefix + ".include", group + "State," + indicator);
+    environment.getPropertySources().addLast(new MapPropertySource("skywalker-" + group, defaults));
+  }
+
+  /** Whether a property, or one below it, has a value. */
+  private boolean isSet(String property) {
+    ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source.getConfigurationProperty(name) != null
+          || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
+        return true;
       }
     }
-    return HealthEndpointGroups.of(groups.getPrimary(), all);
-  }
-
-  private boolean isChosen(String group) {
-    Binder binder = Binder.get(environment);
-    String prefix = "management.endpoint.health.group." + group;
-    return binder.bind(prefix + ".include", String[].class).isBound()
-        || binder.bind(prefix + ".exclude", String[].class).isBound();
-  }
-
-  /** A health group with one more member. */
-  private record Extended(HealthEndpointGroup group, String member) implements HealthEndpointGroup {
-    @Override
-    public boolean isMember(String name) {
-      return name.equals(member) || group.isMember(name);
-    }
-
-    @Override
-    public boolean showComponents(SecurityContext context) {
-      return group.showComponents(context);
-    }
-
-    @Override
-    public boolean showDetails(SecurityContext context) {
-      return group.showDetails(context);
-    }
-
-    @Override
-    public StatusAggregator getStatusAggregator() {
-      return group.getStatusAggregator();
-    }
-
-    @Override
-    public HttpCodeStatusMapper getHttpCodeStatusMapper() {
-      return group.getHttpCodeStatusMapper();
-    }
-
-    @Override
-    public @Nullable AdditionalHealthEndpointPath getAdditionalPath() {
-      return group.getAdditionalPath();
-    }
+    return false;
   }
 }

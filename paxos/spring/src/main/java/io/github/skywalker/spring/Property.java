@@ -1,9 +1,15 @@
 package io.github.skywalker.spring;
 
 import io.github.skywalker.api.Address;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
@@ -13,12 +19,33 @@ final class Property {
 
   private Property() {}
 
+  /** Returns the names of all properties, sorted and without their prefix. */
+  static List<String> names() {
+    return namesIn(SkywalkerProperties.class).sorted().toList();
+  }
+
+  private static Stream<String> namesIn(Class<?> properties) {
+    return Stream.of(properties.getRecordComponents())
+        .flatMap(
+            component -> {
+              String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+              Class<?> type = component.getType();
+              return type.isRecord()
+                  ? namesIn(type).map(inner -> name + "." + inner)
+                  : Stream.of(type == Map.class ? name + ".NAME" : name);
+            });
+  }
+
   /** Returns the result of a call that checks a value. */
   static <T, R> R parse(String name, T value, Function<T, R> call) {
     try {
       return call.apply(value);
     } catch (IllegalArgumentException refusal) {
-      throw invalid(name, value, String.valueOf(refusal.getMessage()));
+      throw invalid(
+          name,
+          value,
+          String.valueOf(refusal.getMessage())
+              .replaceAll("\\b[A-Z][a-z]+Options\\.\\w+", Matcher.quoteReplacement(PREFIX + name)));
     }
   }
 
@@ -52,5 +79,11 @@ final class Property {
 
   static RuntimeException invalid(String name, @Nullable Object value, String reason) {
     return new InvalidConfigurationPropertyValueException(PREFIX + name, value, reason);
+  }
+
+  /** Returns the reason for which a node or client has not started, in terms of properties. */
+  static String reasonOf(IOException failure) {
+    return String.valueOf(failure.getMessage())
+        .replace("TlsOptions.withKeyPassword", PREFIX + "tls.key-password-file");
   }
 }

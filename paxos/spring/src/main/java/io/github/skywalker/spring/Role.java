@@ -3,14 +3,15 @@ package io.github.skywalker.spring;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The conditions that select the beans of a node or those of a client. */
 final class Role {
   private Role() {}
 
-  private static boolean isClient(ConditionContext context) {
-    Binder binder = Binder.get(context.getEnvironment());
+  static boolean isClient(Environment environment) {
+    Binder binder = Binder.get(environment);
     return binder.bind("skywalker.client", Boolean.class).orElseGet(() -> false)
         && binder.bind("skywalker.join", String[].class).orElseGet(() -> new String[0]).length > 0;
   }
@@ -18,14 +19,14 @@ final class Role {
   static final class IsClient implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return isClient(context);
+      return isClient(context.getEnvironment());
     }
   }
 
   static final class IsNode implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return !isClient(context);
+      return !isClient(context.getEnvironment());
     }
   }
 }

@@ -2,27 +2,56 @@ package io.github.skywalker.spring;
 
 import io.github.skywalker.coordination.Coordination;
 import io.github.skywalker.coordination.SharedMap;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Creates the beans of the starter. Name it in {@code spring.autoconfigure.exclude} to get none.
  */
-@AutoConfiguration(
-    afterName =
-        "org.springframework.boot.health.autoconfigure.actuate.endpoint"
-            + ".AvailabilityProbesAutoConfiguration")
+@AutoConfiguration
 @EnableConfigurationProperties(SkywalkerProperties.class)
-@Import({NodeBeans.class, ClientBeans.class, HealthBeans.class})
+@Import({NodeBeans.class, ClientBeans.class})
 public final class SkywalkerAutoConfiguration {
+  private static final String COORDINATION = "skywalkerCoordination";
 
   SkywalkerAutoConfiguration() {}
+
+  @Bean
+  static HealthBeans skywalkerHealthBeans(ConfigurableApplicationContext context) {
+    return new HealthBeans(context);
+  }
+
+  /** Warns before the properties are bound, because a misspelt name may stop the start. */
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor skywalkerVariables(
+      ConfigurableEnvironment environment) {
+    Variables.warnOfUnknown(environment);
+    return Variables::ignoreAdmin;
+  }
+
+  /** The coordination of the starter is the primary one only if the application has none. */
+  @Bean
+  static BeanFactoryPostProcessor skywalkerPrimaryCoordination() {
+    return beans -> {
+      if (Stream.of(beans.getBeanNamesForType(Coordination.class, true, false))
+          .filter(name -> !name.equals(COORDINATION) && beans.containsBeanDefinition(name))
+          .anyMatch(name -> beans.getBeanDefinition(name).isPrimary())) {
+        beans.getBeanDefinition(COORDINATION).setPrimary(false);
+      }
+    };
+  }
 
   @Bean
   SharedMap skywalkerMap(Coordination coordination) {
@@ -30,8 +59,15 @@ public final class SkywalkerAutoConfiguration {
   }
 
   @Bean
-  HandOver skywalkerHandOver(Coordination coordination) {
-    return new HandOver(coordination);
+  JobLocks skywalkerJobLocks() {
+    return new JobLocks();
+  }
+
+  /** The dependency starts the node also if beans are lazy. */
+  @Bean
+  @DependsOn(COORDINATION)
+  HandOver skywalkerHandOver(ConfigurableApplicationContext context, JobLocks jobs) {
+    return new HandOver(context, jobs);
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -39,8 +75,8 @@ public final class SkywalkerAutoConfiguration {
   static class ShedLockBeans {
     @Bean
     @ConditionalOnMissingBean
-    LockProvider skywalkerLockProvider(Coordination coordination) {
-      return new MapLockProvider(coordination.map());
+    LockProvider skywalkerLockProvider(Coordination coordination, JobLocks jobs) {
+      return new MapLockProvider(coordination.map(), jobs);
     }
   }
 }

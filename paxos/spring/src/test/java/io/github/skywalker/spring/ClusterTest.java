@@ -141,6 +141,7 @@ class ClusterTest {
     assertTrue(next.get(30, SECONDS).token() > token, "long before the end of the lease");
     Await.seconds(30).until(() -> second.leadership().isPresent());
     closed.get(60, SECONDS);
+    next.join().close();
     client.close();
     for (ConfigurableApplicationContext node : nodes) {
       node.getBean(Coordination.class).close(); // While the group has a majority.
@@ -169,6 +170,11 @@ class ClusterTest {
     assertEquals(Status.OUT_OF_SERVICE, health(node, "readiness"));
     assertEquals(Status.OUT_OF_SERVICE, health(client, "readiness"));
     assertEquals(Status.UP, health(node, "liveness"));
+    assertEquals(Optional.empty(), lockOfJob(node), "a job is skipped while the cluster starts");
+    Await.seconds(30)
+        .until(
+            () -> node.getBean(Node.class).health().toString(),
+            advice -> advice.contains("(skywalker.may-found)"));
     assertEquals(Status.UP, health(nodes.get(2), "readiness"), "it has chosen its members");
     assertNull(nodes.get(2).getBean(HealthEndpoint.class).healthForPath("readiness", "skywalker"));
 
@@ -197,6 +203,8 @@ class ClusterTest {
     awaitReadiness(client, Status.UP);
     Await.slowly(60, "the lock that no job has")
         .ignoreException(LockException.class)
-        .until(() -> lockOfJob(client).isPresent());
+        .until(() -> lockOfJob(client), Optional::isPresent)
+        .orElseThrow()
+        .unlock();
   }
 }

@@ -1,6 +1,7 @@
 package io.github.skywalker.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
@@ -8,16 +9,16 @@ import io.github.skywalker.coordination.CoordinationOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.yaml.snakeyaml.Yaml;
 
 /** Compares the table of properties in {@code api/docs/spring.md} with the starter. */
 class PropertiesPageTest {
@@ -45,20 +46,27 @@ class PropertiesPageTest {
 
   @Test
   void thePageHasExactlyThePropertiesOfTheStarter() {
-    assertEquals(
-        namesIn(SkywalkerProperties.class).sorted().toList(), List.copyOf(documented.keySet()));
+    assertEquals(Property.names(), List.copyOf(documented.keySet()));
   }
 
-  private static Stream<String> namesIn(Class<?> properties) {
-    return Stream.of(properties.getRecordComponents())
-        .flatMap(
-            component -> {
-              String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
-              Class<?> type = component.getType();
-              return type.isRecord()
-                  ? namesIn(type).map(inner -> name + "." + inner)
-                  : Stream.of(type == Map.class ? name + ".NAME" : name);
-            });
+  @Test
+  void theMetadataForIdesDescribesExactlyThePropertiesOfTheStarter() throws IOException {
+    String json =
+        Files.readString(
+            Path.of(
+                System.getProperty("basedir", "."),
+                "src/main/resources/META-INF/spring-configuration-metadata.json"));
+    Map<String, List<Map<String, Object>>> metadata = new Yaml().load(json);
+    List<String> names = new ArrayList<>();
+    for (Map<String, Object> property : metadata.get("properties")) {
+      String name = property.get("name").toString().replaceFirst("^skywalker\\.", "");
+      names.add(property.get("type").toString().contains("Map") ? name + ".NAME" : name);
+      assertNotNull(property.get("description"), name);
+      if (property.containsKey("defaultValue")) {
+        assertEquals(documented.get(name), property.get("defaultValue").toString(), name);
+      }
+    }
+    assertEquals(Property.names(), names);
   }
 
   @Test

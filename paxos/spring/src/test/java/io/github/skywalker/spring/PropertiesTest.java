@@ -2,15 +2,18 @@ package io.github.skywalker.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.coordination.SharedMap;
+import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.util.Jvm;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,7 +72,7 @@ class PropertiesTest {
           skywalker.address=a                   | skywalker.address            | host:port
           skywalker.listen=7001                 | skywalker.listen             | host:port
           skywalker.join=a:1,b                  | skywalker.join               | host:port
-          skywalker.cluster-name=               | skywalker.cluster-name       | clusterName
+          skywalker.cluster-name=               | skywalker.cluster-name       | skywalker.cluster-name must
           skywalker.zone=                       | skywalker.zone               | length
           skywalker.may-found=perhaps           | skywalker.may-found          | perhaps
           skywalker.max-clients=-1              | skywalker.max-clients        | at least 0
@@ -80,6 +83,7 @@ class PropertiesTest {
           skywalker.coordination.tokens-above=-1| coordination.tokens-above    | between 0
           skywalker.tls.key=node.key            | skywalker.tls.certificate    | missing
           skywalker.tls.certificate=node.pem    | skywalker.tls.certificate    | does not exist
+          skywalker.admin=127.0.0.1:9001        | skywalker.admin              | unbound
           skywalker.admin.address=9001          | skywalker.admin.address      | host:port
           """)
   void aWrongPropertyIsNamed(String property, String name, String reason) {
@@ -149,5 +153,47 @@ class PropertiesTest {
     String text = Files.readString(log);
     assertTrue(text.contains("APPLICATION FAILED TO START"), text);
     assertTrue(text.contains("Add the dependency io.github.skywalker:skywalker-admin"), text);
+  }
+
+  @Test
+  void onlyAMisspeltVariableGetsAWarning() throws Exception {
+    Path log = directory.resolve("log");
+    ProcessBuilder builder =
+        withoutOptionalLibraries("--skywalker.zone=${SKYWALKER_RACK}")
+            .options("-Dskywalker.zome=a", "-Dskywalker.maxClients=1")
+            .builder();
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "SKYWALKER_ADMIN", Instances.freeAddress(),
+                "SKYWALKER_CLUSTER_NAME", "a",
+                "SKYWALKER_COORDINATION_TOKENSABOVE", "1",
+                "SKYWALKER_GROUPS_NORTH", "skywalker-coordination",
+                "SKYWALKER_RACK", "a",
+                "SKYWALKER_SERVICE_HOST", "a",
+                "SKYWALKER_PORT", "a",
+                "SKYWALKER_JION", "a"));
+    int status = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
+
+    String text = Files.readString(log);
+    assertEquals(0, status, text);
+    assertEquals(
+        List.of("SKYWALKER_JION", "skywalker.zome"),
+        Pattern.compile("WARN .* (\\S+) is ignored")
+            .matcher(text)
+            .results()
+            .map(each -> each.group(1))
+            .toList());
+  }
+
+  @Test
+  void onlyAnInstanceThatRunsAloneAvoidsAnAdminPortInUse() {
+    String admin = "skywalker.admin.address=" + Instances.freeAddress();
+    AdminServer first = instances.start(List.of(admin)).getBean(AdminServer.class);
+    AdminServer second = instances.start(List.of(admin)).getBean(AdminServer.class);
+    assertNotEquals(first.address().getPort(), second.address().getPort());
+    assertEquals(first.address().getAddress(), second.address().getAddress());
+    assertRefused(instances.ofNode(0, admin), "skywalker.admin.address", "Cannot listen");
   }
 }

@@ -1,0 +1,38 @@
+package io.github.skywalker.spring;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** Tells whether the pools of an application that stops still run jobs. */
+final class Pools {
+  private Pools() {}
+
+  /** Returns the condition that none of these executors is known to run a job. */
+  static BooleanSupplier idleness(Collection<Executor> executors) {
+    List<BooleanSupplier> all = executors.stream().map(Pools::idlenessOf).toList();
+    return () -> all.stream().allMatch(BooleanSupplier::getAsBoolean);
+  }
+
+  private static BooleanSupplier idlenessOf(Executor executor) {
+    if (executor instanceof ExecutorConfigurationSupport pool && !pool.isRunning()) {
+      // A stopped pool counts its paused threads as active. Its callback tells the end of its jobs.
+      AtomicBoolean isIdle = new AtomicBoolean();
+      pool.stop(() -> isIdle.set(true));
+      return isIdle::get;
+    } else if (executor instanceof ThreadPoolTaskExecutor pool) {
+      return () -> pool.getQueueSize() == 0 && pool.getActiveCount() == 0;
+    } else if (executor instanceof ThreadPoolTaskScheduler pool) {
+      return () -> pool.getActiveCount() == 0;
+    } else if (executor instanceof ScheduledThreadPoolExecutor pool) {
+      return () -> pool.getActiveCount() == 0;
+    }
+    return () -> true;
+  }
+}

@@ -1,0 +1,131 @@
+package io.github.skywalker.spring;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.coordination.Candidacy;
+import io.github.skywalker.coordination.Coordination;
+import io.github.skywalker.coordination.Hold;
+import io.github.skywalker.util.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Stops, starts and closes an application. */
+@Tag("extended")
+@Tag("real-time")
+class LifecycleTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private Instances instances;
+
+  @BeforeEach
+  void prepare(@TempDir Path directory) {
+    instances = new Instances(directory);
+  }
+
+  @AfterEach
+  void close() throws InterruptedException {
+    instances.close();
+  }
+
+  static class Second {
+    @Bean
+    Coordination second(Groups groups) {
+      return Coordination.open(groups.group("coordination"), "second");
+    }
+  }
+
+  static class Preferred {
+    @Bean
+    @Primary
+    Coordination preferred(Groups groups) {
+      return Coordination.open(groups.group("coordination"), "preferred");
+    }
+  }
+
+  @Test
+  void aPrimaryCoordinationOfTheApplicationHasPrecedence() {
+    ConfigurableApplicationContext context = instances.start(List.of(), Preferred.class);
+    assertSame(context.getBean("preferred"), context.getBean(Coordination.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"skywalkerCoordination", "second"})
+  void aStoppedContextLeadsNothingUntilItStartsAgain(String bean) throws Exception {
+    ConfigurableApplicationContext context =
+        instances.start(
+            List.of("spring.main.lazy-initialization=" + bean.equals("second")), Second.class);
+    assertSame(context.getBean("skywalkerCoordination"), context.getBean(Coordination.class));
+    Coordination coordination = context.getBean(bean, Coordination.class);
+    Candidacy candidacy = coordination.campaign("reports");
+    for (int round = 0; round < 2; round++) {
+      context.start();
+      Await.seconds(30).until(() -> candidacy.leadership().isPresent());
+      coordination.lock("stock", MINUTE).close();
+      context.stop();
+      Await.seconds(30).until(() -> coordination.leader("reports").join().isEmpty());
+    }
+  }
+
+  @EnableScheduling
+  static class Job {
+    final CountDownLatch running = new CountDownLatch(1);
+    final CountDownLatch end = new CountDownLatch(1);
+    private final Candidacy candidacy;
+
+    Job(Coordination coordination) {
+      this.candidacy = coordination.campaign("reports");
+    }
+
+    @Scheduled(fixedDelay = 20)
+    void run() throws InterruptedException {
+      if (candidacy.leadership().isPresent()) {
+        running.countDown();
+        end.await();
+      }
+    }
+  }
+
+  @Test
+  void aJobKeepsItsTermForAsLongAsTheSchedulerWaitsForIt() throws Exception {
+    Coordination other = instances.start(instances.ofNode(0)).getBean(Coordination.class);
+    instances.start(instances.ofNode(1));
+    ConfigurableApplicationContext leaving =
+        instances.start(
+            instances.ofNode(
+                2,
+                "skywalker.coordination.lease=3s",
+                "spring.lifecycle.timeout-per-shutdown-phase=100ms",
+                "spring.task.scheduling.shutdown.await-termination=true",
+                "spring.task.scheduling.shutdown.await-termination-period=2m"),
+            Job.class);
+    Job job = leaving.getBean(Job.class);
+    assertTrue(job.running.await(90, SECONDS));
+    CompletableFuture<Hold> next = new CompletableFuture<>();
+    other.campaign("reports", next::complete);
+
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(leaving::close);
+    assertThrows(TimeoutException.class, () -> next.get(12, SECONDS));
+    job.end.countDown();
+    next.get(30, SECONDS);
+    closed.get(30, SECONDS);
+  }
+}
