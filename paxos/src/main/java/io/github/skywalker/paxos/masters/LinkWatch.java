@@ -24,6 +24,9 @@ public final class LinkWatch {
 
   private static final Logger log = LoggerFactory.getLogger(LinkWatch.class);
 
+  /** A JVM is slow while its application starts. For this time, that causes no warning. */
+  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   /** For how many leases a link that was cut, or a node that was slow, gets no masters. */
   static final int HOLD_LEASES = 10;
 
@@ -37,6 +40,8 @@ public final class LinkWatch {
   private final Heartbeats heartbeats;
   private final Network network;
   private final Clock clock;
+  private final long startedAt;
+  private boolean hasWarned;
   private final long leaseNanos;
   private final SteadyRoundTrips roundTrips;
 
@@ -64,6 +69,7 @@ public final class LinkWatch {
     this.self = self;
     this.heartbeats = heartbeats;
     this.clock = clock;
+    this.startedAt = clock.nanos();
     this.leaseNanos = heartbeats.leaseNanos();
     this.roundTrips = new SteadyRoundTrips(leaseNanos, heartbeats.roundTrips()::shortestTo);
   }
@@ -144,8 +150,16 @@ public final class LinkWatch {
       holdNanos = now - slowAt > 2 * longestHold ? 0 : holdNanos;
       return false;
     }
+    boolean isStarting = now - startedAt < START_NANOS;
     if (!isHeld(now)) {
       holdNanos = Math.min(longestHold, Math.max(shortestHold, 2 * holdNanos));
+      hasWarned = false;
+      if (isStarting) {
+        log.info("Node {} is slow after its start, and leads no groups until it is fast.", self);
+      }
+    }
+    if (!hasWarned && !isStarting) {
+      hasWarned = true;
       log.warn(
           "Node {} is much slower than the other nodes: nodes {} wait at least {} ms longer than"
               + " usual for its answers. It hands over the groups that it leads, and gets none"
