@@ -165,9 +165,14 @@ final class ManagedScript {
     }
   }
 
-  /** Ends a step after the judge has noted a failure. */
+  /** Ends the script, usually after the judge has noted a failure. */
   private static final class Ended extends RuntimeException {
     private static final long serialVersionUID = 1L;
+  }
+
+  /** Leaves out the rest of the script. */
+  void end() {
+    throw new Ended();
   }
 
   void endIfFailed() {

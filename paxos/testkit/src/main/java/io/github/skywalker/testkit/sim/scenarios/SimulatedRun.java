@@ -13,6 +13,7 @@ import io.github.skywalker.testkit.sim.checks.Operations;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.RecordingMachine;
 import io.github.skywalker.testkit.sim.checks.ResultChecker;
+import io.github.skywalker.testkit.sim.checks.RightStates;
 import io.github.skywalker.testkit.sim.checks.SecondRun;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
 import io.github.skywalker.testkit.sim.loads.BulkyMachine;
@@ -264,6 +265,7 @@ public final class SimulatedRun {
       case CATALOGS -> new CatalogRun(script, scripted).play();
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
+      case BUGS -> new BugsRun(script, scripted).play();
       case REBUILDS -> new RebuildsRun(script, scripted).play();
       case PROMISES -> new PromisesRun(script, scripted).play();
       case OUTAGES -> new OutagesRun(script, scripted).play();
@@ -364,8 +366,10 @@ public final class SimulatedRun {
 
         @Override
         public void statesDiffer(int group, long instance, Set<Integer> nodes) {
-          if (swarm.seed.scenario() == Scenario.REBUILDS) {
-            return; // It gives a machine a bug, and compares the states itself.
+          figures.count(RightStates.DIFFERENCES);
+          if (swarm.seed.scenario() == Scenario.REBUILDS
+              || swarm.seed.scenario() == Scenario.BUGS) {
+            return; // These runs give machines a bug, and compare the states themselves.
           }
           judge.fail(
               "equal states at equal instances",

@@ -112,6 +112,9 @@ public enum Scenario {
   /** Single replicas have faults, and must repair themselves; see {@code RebuildsRun}. */
   REBUILDS,
 
+  /** Any subset of the machines has a bug, and an operator acts meanwhile; see {@code BugsRun}. */
+  BUGS,
+
   /** Groups with feeds and messages come, go and halt; see {@code PromisesRun}. */
   PROMISES,
 
@@ -185,6 +188,7 @@ public enum Scenario {
         || this == REBUILDS
         || this == PROMISES
         || this == OUTAGES
+        || this == BUGS
         || this == VOLUMES;
   }
 
@@ -203,7 +207,8 @@ public enum Scenario {
         || this == COORDINATION
         || this == REBUILDS
         || this == PROMISES
-        || this == VOLUMES;
+        || this == VOLUMES
+        || this == BUGS;
   }
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
@@ -509,6 +514,7 @@ public enum Scenario {
               .part("load", 0, 0.5)
               .part("reads", 0, 0.3);
       case LINKS, REBUILDS, PROMISES -> withDefaults();
+      case BUGS -> withDefaults().part("cluster", 0.5, 0.5).part("segments", 0.3, 0.5);
       case COORDINATION ->
           withDefaults()
               .yes("slewed clocks")
@@ -684,6 +690,8 @@ public enum Scenario {
       case COORDINATION ->
           List.of(
               "successors of dead or paused holders", "waits given up", "comparisons that fail");
+      case BUGS ->
+          List.of("steps of managed scripts", "replicas rebuilt", "differences of digests");
       case REBUILDS -> List.of("steps of managed scripts", "replicas rebuilt");
       case VOLUMES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
