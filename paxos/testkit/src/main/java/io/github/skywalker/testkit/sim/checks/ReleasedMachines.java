@@ -2,7 +2,6 @@ package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -211,7 +210,7 @@ public final class ReleasedMachines {
     return true;
   }
 
-  /** Whether the rules demand a halt. A replica whose command fails everywhere must still vote. */
+  /** Whether the rules demand a halt. A replica whose machine throws must still vote. */
   private boolean excusesHalt(ObservedReplica observed, String reason) {
     Host host = observed.host();
     int group = observed.group();
@@ -224,16 +223,11 @@ public final class ReleasedMachines {
       return false;
     }
     ReferenceExecution reference = reference(group);
-    Command thrownAt = machine.thrownAt();
+
     Figures figures = script.fabric.figures();
     if (reason.contains(" is too old")) { // Rule U4.
       figures.count("replicas halted as too old");
       return machine.version() < reference.version();
-    } else if (reason.contains("the fault is one of this replica")) { // Rules K2, H7.
-      figures.count("replicas halted for their own fault");
-      return reason.contains("repairs of this replica have failed")
-          && thrownAt != null
-          && !thrownAt.executors.isEmpty();
     }
     return reason.contains("Delete the files of the machines")
         && group < Catalog.GROUP

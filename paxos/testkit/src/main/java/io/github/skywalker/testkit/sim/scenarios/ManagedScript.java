@@ -45,7 +45,10 @@ final class ManagedScript {
   /** The replicas whose machines throw at each execution. */
   final Set<Place> throwing = new HashSet<>();
 
-  /** The replicas whose machines cannot be created. */
+  /** The replicas whose next machines have another id, so that they end at the first command. */
+final Set<Place> misconfigured = new HashSet<>();
+
+/** The replicas whose machines cannot be created. */
   final Set<Place> unopenable = new HashSet<>();
 
   /** The replicas whose type was told to delete the files of their machines. */
@@ -129,11 +132,12 @@ final class ManagedScript {
   /** Answers a query with the number of its executions. */
   private final class Counter implements QueryMachine {
     private final Place place;
-    private int count;
+    private final int id; private int count;
 
     Counter(Place place) {
-      this.place = place;
-    }
+      this.place = place; this.id = QueryMachine.super.machineId() + (misconfigured.contains(place) ? 1 : 0); }
+
+@Override public int machineId() { return id; }
 
     @Override
     public Object execute(Execution execution) {

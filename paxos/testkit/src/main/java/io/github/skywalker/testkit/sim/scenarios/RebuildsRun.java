@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
@@ -22,12 +23,11 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The script for the faults of single replicas in a cluster without a spare node. Each one must be
- * repaired without an operator, under load, also if the node crashes during the repair. Rules H1 to
- * H7.
+ * The script for the faults of replicas in a cluster without a spare node, under load, and with
+ * crashes during the repairs. Rules H1 to H9, K2.
  *
- * <p>No replica may delete a state that the others lack, and a fault that recurs must end the
- * replica.
+ * <p>Proven damage must be repaired without an operator. After an exception or different digests,
+ * each replica must keep its state and its vote until an operator decides.
  */
 @NullMarked
 final class RebuildsRun {
@@ -54,8 +54,8 @@ final class RebuildsRun {
                 this::fileIsDamaged,
                 this::manifestIsDamaged,
                 this::onlyCheckpointHasSkippedCommand,
-                this::repairsFail,
-                this::masterIsRebuilt));
+                this::faultRecurs,
+                this::masterHandsOver));
     Collections.rotate(faults, (int) (1 - script.swarm.seed.number() % faults.size()));
     List<Runnable> steps = new ArrayList<>(List.of(table::start));
     for (Runnable fault : faults.subList(0, 3)) {
@@ -64,7 +64,7 @@ final class RebuildsRun {
     cluster.play(steps);
   }
 
-  /** Restarts the nodes, so that the repairs of earlier steps do not count as failed. */
+  /** Restarts the nodes, so that they count only the repairs of the next step. */
   private void prepare() {
     table.bugs = (host, version) -> Bug.NONE;
     table.hosts.forEach(this::restart);
@@ -126,54 +126,128 @@ final class RebuildsRun {
         host.id());
   }
 
+  private void awaitState(List<Host> hosts, State state) {
+    cluster.await(
+        "replicas that are " + state,
+        () -> hosts.stream().allMatch(host -> table.state(host) == state));
+  }
+
+  private void requireNoRepair(List<Host> hosts) {
+    for (Host host : hosts) {
+      for (RepairCause cause : RepairCause.values()) {
+        cluster.require(
+            table.repairs(host, cause) == 0,
+            "a repair needs proof or a decision",
+            "host %d has begun one for %s",
+            host.id(),
+            cause);
+      }
+    }
+  }
+
+  /** Names the right state, at any node. */
+  private void decide(Host right) {
+    ClusterControl control = Script.node(cluster.anyOf(cluster.running())).control();
+    cluster.await(
+        "the decision",
+        () ->
+            cluster
+                    .call(
+                        "the decision", () -> control.resolveDispute(table.group(), right.nodeId()))
+                    .status()
+                == Status.OK);
+  }
+
   /** If two of three machines throw, only the third one has the acknowledged command. */
   private void machinesThrow() {
     Host healthy = cluster.anyOf(table.hosts);
     List<Host> victims = others(healthy).subList(0, 1 + script.random.nextInt(2));
-    strike(victims, Bug.THROWS);
-    write(healthy, 1);
+    throwOn(victims, healthy);
+    cluster.pass(script.random.nextInt(6));
+    table.bugs = (host, version) -> Bug.NONE;
+    table.awaitEqualStates();
+    requireNoRepair(table.hosts);
+
+    throwOn(victims, healthy);
+    decide(healthy);
     victims.forEach(victim -> awaitRepair(victim, RepairCause.FAILED_MACHINE, healthy));
-    requireSuspect(victims.get(0));
-    strike(victims, Bug.THROWS);
-    write(healthy, 1);
     disturb(victims.get(0), healthy);
+    requireSuspect(victims.get(0));
   }
 
-  /** The others are too busy for a checkpoint, so the repair takes many leases. */
-  private void masterIsRebuilt() {
-    long lease = script.swarm.leaseNanos;
+  private void throwOn(List<Host> victims, Host writer) {
+    strike(victims, Bug.THROWS);
+    write(writer, 1);
+    awaitState(victims, State.WAITING);
+  }
+
+  private void masterHandsOver() {
     cluster.await("a master", () -> table.hosts.stream().anyMatch(this::leads));
     Host master = table.hosts.stream().filter(this::leads).findFirst().orElseThrow();
-    strike(List.of(master), Bug.THROWS);
-    master.occupyMachines(lease);
-    write(others(master).get(0), 1);
-    others(master).forEach(host -> host.occupyMachines(10 * lease));
-    cluster.await("the repair", () -> table.state(master) == State.REBUILDING);
+    Host other = others(master).get(0);
+    throwOn(List.of(master), other);
     cluster.pass(1);
     cluster.require(
         others(master).stream().anyMatch(this::leads),
-        "a rebuilding master hands over",
+        "a master that serves nothing hands over",
         "host %d",
         master.id());
+    decide(other);
   }
 
   private boolean leads(Host host) {
     return table.report(host).isMaster();
   }
 
+  /** The minority has the right state in half of the runs. */
   private void stateDiffers() {
-    Host victim = cluster.anyOf(table.hosts);
-    Host writer = cluster.anyOf(others(victim));
-    strike(List.of(victim), Bug.DIVERGES);
-    awaitRepair(victim, RepairCause.DIFFERENT_STATE, writer);
-    requireSuspect(victim);
-    for (Host other : others(victim)) {
+    Host minority = cluster.anyOf(table.hosts);
+    List<Host> majority = others(minority);
+    List<Host> wrong = script.random.nextBoolean() ? majority : List.of(minority);
+    List<Host> right = cluster.runningExcept(wrong);
+    Host writer = majority.get(0);
+    long before = table.report(writer).chosenUpTo();
+    strike(wrong, Bug.DIVERGES);
+    cluster.await(
+        "a dispute",
+        () -> {
+          write(writer, 1);
+          return table.state(minority) == State.DISPUTED;
+        });
+    cluster.pass(1);
+    table.hosts.forEach(table::checkpoint);
+    table.hosts.forEach(this::restart);
+    cluster.pass(3);
+    for (Host host : table.hosts) {
+      GroupReport report = table.report(host);
       cluster.require(
-          table.repairs(other, RepairCause.DIFFERENT_STATE) == 0,
-          "only the replica that differs is rebuilt",
-          "host %d",
-          other.id());
+          report.dispute().isPresent()
+              && report.state() == (host == minority ? State.DISPUTED : State.SERVING),
+          "a dispute outlasts restarts",
+          "%s",
+          report);
+      cluster.require(
+          host.process().logged(table.group(), before + 1) != null,
+          "a dispute keeps the log",
+          "%s",
+          report);
+      cluster.require(
+          Script.node(host).health().isReady(),
+          "a dispute makes no node unready",
+          "%s",
+          script.healths());
     }
+    script.crash(majority.get(1));
+    write(writer, 2); // This needs the vote of the minority.
+    majority.get(1).start();
+    cluster.pass(2);
+    requireNoRepair(table.hosts);
+
+    decide(cluster.anyOf(right));
+    wrong.forEach(victim -> awaitRepair(victim, RepairCause.DIFFERENT_STATE, right.get(0)));
+    disturb(wrong.get(0), right.get(0));
+    wrong.forEach(this::requireSuspect);
+    requireNoRepair(right);
   }
 
   private void fileIsDamaged() {
@@ -237,8 +311,7 @@ final class RebuildsRun {
     List<Host> fragile = others(robust);
     strike(fragile, Bug.THROWS);
     table.isSkipping = true;
-    // Slow machines keep the two from failing while they could still fetch the state.
-    fragile.forEach(host -> host.occupyMachines(30 * script.swarm.leaseNanos));
+
     long before = table.report(robust).appliedUpTo();
     var unused = table.propose(robust, Kind.PUT, KEYS, ROW_BYTES);
     cluster.await("the bad command", () -> table.report(robust).appliedUpTo() > before);
@@ -246,10 +319,7 @@ final class RebuildsRun {
     table.checkpoint(robust);
     cluster.pass(1);
     script.crash(robust);
-    fragile.forEach(this::restart);
-    cluster.await(
-        "waiting replicas",
-        () -> fragile.stream().allMatch(host -> table.state(host) == State.WAITING));
+    awaitState(fragile, State.WAITING);
     cluster.pass(2);
     for (Host host : fragile) {
       State state = table.state(host);
@@ -276,32 +346,35 @@ final class RebuildsRun {
     disturb(robust, fragile.get(0));
   }
 
-  /** A machine throws at every command, so that each repair is followed by a further fault. */
-  private void repairsFail() {
-    Host victim = cluster.anyOf(table.hosts);
-    Host writer = cluster.anyOf(others(victim));
-    table.bugs = (host, version) -> host == victim ? Bug.THROWS : Bug.NONE;
-    cluster.await(
-        "the end of the replica",
-        () -> {
-          write(writer, 1);
-          return table.state(victim) == State.ENDED;
-        });
-    long repairs = table.repairs(victim, RepairCause.FAILED_MACHINE);
-    cluster.require(repairs == 2, "a replica ends after two repairs", "it has begun %d", repairs);
-
-    // The second replica also gives up, but the group needs its vote.
-    Host needed = cluster.anyOf(cluster.runningExcept(List.of(victim, writer)));
-    table.bugs = (host, version) -> host == writer ? Bug.NONE : Bug.THROWS;
-    cluster.await(
-        "the last repair of a needed replica",
-        () -> {
-          write(writer, 1);
-          return table.report(needed).needsRestart();
-        });
-    cluster.pass(3);
+  /**
+   * Two machines throw at each attempt. One also misses values that only a checkpoint still has.
+   */
+  private void faultRecurs() {
+    Host writer = cluster.anyOf(table.hosts);
+    Host absent = others(writer).get(0);
+    Host needed = others(writer).get(1);
+    throwOn(List.of(absent), writer);
     write(writer, 2);
+    script.crash(absent);
+    write(writer, 2);
+    List.of(writer, needed).forEach(this::cleanLog);
+    absent.occupyMachines(2 * script.swarm.leaseNanos);
+    absent.start();
+    var first = table.bugs;
+    table.bugs = (host, version) -> host == needed ? Bug.THROWS : first.apply(host, version);
+    cluster.pass(4);
+    for (int i = 0; i < 10; i++) {
+      write(writer, 1);
+      cluster.pass(1);
+    }
+    for (Host host : others(writer)) {
+      cluster.require(
+          table.state(host) == State.WAITING && !Script.node(host).health().isReady(),
+          "no foreign state passes a failed command",
+          "%s",
+          table.report(host));
+    }
+    requireNoRepair(table.hosts);
     table.bugs = (host, version) -> Bug.NONE;
-    List.of(victim, needed).forEach(this::restart);
   }
 }

@@ -50,8 +50,7 @@ import org.jspecify.annotations.Nullable;
  *       named that member as down.
  *   <li>A version rises only if each member has had it, and no command is chosen below the version
  *       that it requires.
- *   <li>A replica halts only for a fault of its own, for too old a machine, or because a skip has
- *       left it no usable state.
+ *   <li>A replica halts only for too old a machine, or because a skip has left it no usable state.
  *   <li>After the faults, each group that still has a majority serves, and its members have the
  *       state of the reference.
  * </ul>

@@ -319,10 +319,16 @@ final class RepairsRun {
 
   /* Failed replicas. Rule G12. */
 
-  private void haltedReplica() {
+  private void halt(Host host, int group) {
+cluster.misconfigured.add(new ManagedScript.Place(host, group));
+script.crash(host);
+host.start();
+}
+
+private void haltedReplica() {
     int group = cluster.create(NAME, 3);
     Host sick = cluster.anyOf(members());
-    cluster.throwing.add(new ManagedScript.Place(sick, group));
+    halt(sick, group);
     cluster.write(cluster.anyOf(cluster.runningExcept(List.of(sick))), group);
     requireReplacement(sick, group);
   }
@@ -377,8 +383,8 @@ final class RepairsRun {
     Host sick = members.get(0);
     Host witness = members.get(1);
     List<Host> others = cluster.runningExcept(members);
-    cluster.throwing.add(new ManagedScript.Place(sick, group));
-    cluster.throwing.add(new ManagedScript.Place(others.get(0), group));
+    halt(sick, group);
+    cluster.misconfigured.add(new ManagedScript.Place(others.get(0), group));
     cluster.unopenable.add(new ManagedScript.Place(others.get(1), group));
     cluster.write(witness, group);
     cluster.await(
