@@ -344,7 +344,7 @@ public interface ClusterControl {
    *     Status#CONFLICT} if there is nothing to decide, or the machines of the named replica have
    *     stopped. {@link Status#UNAVAILABLE} if that replica does not answer, or a node with version
    *     0.5.0 would have to replace its state. {@link Status#INVALID_NODE} if the named node is no
-   *     full member.
+   *     full member, and has no digest in the dispute.
    */
   default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();

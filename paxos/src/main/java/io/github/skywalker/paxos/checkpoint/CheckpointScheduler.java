@@ -391,7 +391,13 @@ public final class CheckpointScheduler {
         new Applier.CaptureCallback() {
           @Override
           public void captured(Capture capture) {
-            write(image, capture, completion, began, waiting);
+            Runnable write = () -> write(image, capture, completion, began, waiting);
+            if (life.get().isInDispute() && !spaceNeeded) {
+              hint.writeSoon();
+              loop.execute(() -> afterHint(image.instance(), clock.nanos() + PAUSE_NANOS, write));
+            } else {
+              write.run();
+            }
           }
 
           @Override
@@ -399,6 +405,20 @@ public final class CheckpointScheduler {
             loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
           }
         });
+  }
+
+  /**
+   * Waits until the log shows that an instance is chosen. A start deletes the whole log below a
+   * checkpoint that is ahead of the hint, and a dispute needs that log. Rule H8.
+   */
+  private void afterHint(long instance, long deadline, Runnable then) {
+    if (closed || hint.storedUpTo() >= instance || clock.nanos() - deadline >= 0) {
+      then.run();
+    } else {
+      loop.at(
+          clock.nanos() + options.retryPeriod().toNanos(),
+          () -> afterHint(instance, deadline, then));
+    }
   }
 
   private void write(

@@ -75,7 +75,8 @@ public final class Disputes {
 
   /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
   public CompletableFuture<ControlResult> resolve(int node) {
-    if (!fullMembers.contains(node)) {
+    // A member that was replaced during an outage may have the only right state.
+    if (!fullMembers.contains(node) && !life.view().dispute().involves(node)) {
       return result(
           Status.INVALID_NODE,
           "node " + node + " has no state of the group. Name one of the nodes " + fullMembers);

@@ -102,6 +102,13 @@ public record DisputeState(
     return isOverruled() ? new DisputeState(decision, evidence, since, Standing.IN_USE) : this;
   }
 
+  /** Returns whether a node has a digest in the dispute, or was named in the last decision. */
+  public boolean involves(int node) {
+    return evidence != null
+        ? evidence.contains(node)
+        : !decision.equals(Decision.NONE) && decision.node() == node;
+  }
+
   /** Returns the replicas that would keep their states if an operator named a node. */
   public List<Integer> keepersWith(int node) {
     return evidence == null ? List.of(node) : evidence.equalTo(node);

@@ -171,12 +171,20 @@ final class BugsRun {
     return members(report -> true);
   }
 
-  /** Returns the members that run, and have reached the present with a right state. */
-  private List<Host> rightMembers() {
-    return members(report -> report.state() == State.SERVING || report.state() == State.DISPUTED)
-        .stream()
+  /** Returns the hosts whose replicas run, and have reached the present with a right state. */
+  private List<Host> rightHosts() {
+    return script.hosts.stream()
+        .filter(
+            host ->
+                report(host)
+                    .filter(its -> its.state() == State.SERVING || its.state() == State.DISPUTED)
+                    .isPresent())
         .filter(host -> states.runsRight(host, acknowledged))
         .toList();
+  }
+
+  private List<Host> rightMembers() {
+    return members().stream().filter(rightHosts()::contains).toList();
   }
 
   private void withAny(List<Host> hosts, Consumer<Host> action) {
@@ -330,7 +338,7 @@ final class BugsRun {
     if (!members(report -> report.dispute().isPresent() || report.state() == State.WAITING)
         .isEmpty()) {
       withAny(
-          rightMembers(),
+          rightHosts(),
           right -> {
             states.allowPassing();
             call(
@@ -346,8 +354,7 @@ final class BugsRun {
     bug = null;
     states.correct();
     work(1);
-    rightMembers()
-        .forEach(host -> call(host, "checkpoint", control(host).local().checkpoint(group)));
+    rightHosts().forEach(host -> call(host, "checkpoint", control(host).local().checkpoint(group)));
     work(1);
   }
 

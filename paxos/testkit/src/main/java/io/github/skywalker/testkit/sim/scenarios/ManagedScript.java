@@ -46,9 +46,9 @@ final class ManagedScript {
   final Set<Place> throwing = new HashSet<>();
 
   /** The replicas whose next machines have another id, so that they end at the first command. */
-final Set<Place> misconfigured = new HashSet<>();
+  final Set<Place> misconfigured = new HashSet<>();
 
-/** The replicas whose machines cannot be created. */
+  /** The replicas whose machines cannot be created. */
   final Set<Place> unopenable = new HashSet<>();
 
   /** The replicas whose type was told to delete the files of their machines. */
@@ -132,12 +132,18 @@ final Set<Place> misconfigured = new HashSet<>();
   /** Answers a query with the number of its executions. */
   private final class Counter implements QueryMachine {
     private final Place place;
-    private final int id; private int count;
+    private final int id;
+    private int count;
 
     Counter(Place place) {
-      this.place = place; this.id = QueryMachine.super.machineId() + (misconfigured.contains(place) ? 1 : 0); }
+      this.place = place;
+      this.id = QueryMachine.super.machineId() + (misconfigured.contains(place) ? 1 : 0);
+    }
 
-@Override public int machineId() { return id; }
+    @Override
+    public int machineId() {
+      return id;
+    }
 
     @Override
     public Object execute(Execution execution) {

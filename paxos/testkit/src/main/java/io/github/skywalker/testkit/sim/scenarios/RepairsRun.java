@@ -320,12 +320,12 @@ final class RepairsRun {
   /* Failed replicas. Rule G12. */
 
   private void halt(Host host, int group) {
-cluster.misconfigured.add(new ManagedScript.Place(host, group));
-script.crash(host);
-host.start();
-}
+    cluster.misconfigured.add(new ManagedScript.Place(host, group));
+    script.crash(host);
+    host.start();
+  }
 
-private void haltedReplica() {
+  private void haltedReplica() {
     int group = cluster.create(NAME, 3);
     Host sick = cluster.anyOf(members());
     halt(sick, group);
