@@ -134,6 +134,13 @@ final class GroupHandlers {
   }
 
   private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
+    // A survey can make the replica write. But it also precedes the deletion of a state that has
+    // filled the disk. Rules Q3, H5.
+    boolean mayFreeSpace =
+        resources.writer().lackOfSpace() != null && group.applier().storesOwnState();
+    if (!mayFreeSpace && dropsForLog(node)) {
+      return;
+    }
     Mailbox mailbox = resources.loops().mailboxOf(group.id());
     group
         .survey()
