@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.DamagedStateException;
@@ -15,6 +16,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.api.StreamCheckpoint;
@@ -41,6 +43,7 @@ final class LastStateTest {
   private int group;
   private Set<Integer> damaged = Set.of();
   private Set<Integer> throwing = Set.of();
+  private Set<Integer> miscounting = Set.of();
 
   /** Counts commands. While any state is damaged, no checkpoint succeeds, so the repair lasts. */
   private final class Counter implements QueryMachine, StreamCheckpoint {
@@ -58,7 +61,7 @@ final class LastStateTest {
       } else if (throwing.contains(place)) {
         throw new IllegalStateException("duplicate key");
       }
-      count++;
+      count += miscounting.contains(place) ? 2 : 1;
       return new byte[0];
     }
 
@@ -70,6 +73,12 @@ final class LastStateTest {
     @Override
     public Optional<Checkpoint> checkpoint() {
       return Optional.of(this);
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      byte[] digest = query(new byte[0]);
+      return Optional.of(() -> digest);
     }
 
     @Override
@@ -102,7 +111,9 @@ final class LastStateTest {
 
   private Node start(int place) throws IOException {
     cluster.managedOptions =
-        managed -> managed.groupType("counter", options -> options.machine(new Counter(place)));
+        managed ->
+            managed.groupType(
+                "counter", options -> options.machine(new Counter(place)).digestInstances(4));
     return cluster.start(place);
   }
 
@@ -184,6 +195,7 @@ final class LastStateTest {
 
     cluster.catalog(0).setReplicas("g", 2).join();
     awaitWarning("stays, because");
+    assertTrue(checkStop(0).obstacles().stream().anyMatch(each -> each.groups().contains(group)));
     assertEquals(3, cluster.node(0).membership(group).members().size());
 
     damaged = Set.of();
@@ -221,6 +233,70 @@ final class LastStateTest {
     cluster.catalog(0).drain(cluster.id(0)).join();
 
     Wait.seconds(60).until(this::holders, List.of(1, 2, 3)::equals);
+  }
+
+  @Test
+  void aDrainKeepsAReplicaThatWaitsAloneUntilItHasPassedTheCommand() throws IOException {
+    found();
+    throwing = Set.of(2);
+    write();
+    awaitState(2, State.WAITING);
+    start(3).ready().join();
+
+    cluster.catalog(0).drain(cluster.id(2)).join();
+    awaitWarning("stays, because a replica that waits");
+    Wait.seconds(30).until(() -> cluster.node(0).membership(Catalog.GROUP).contains(cluster.id(3)));
+    Exception refused =
+        assertThrows(
+            CompletionException.class,
+            () -> cluster.catalog(0).moveReplica("g", cluster.id(2), cluster.id(3)).join());
+    assertTrue(refused.getMessage().contains("only right state"), refused.getMessage());
+
+    assertEquals(List.of(0, 1, 2), holders());
+
+    throwing = Set.of();
+    Wait.seconds(120).until(this::holders, List.of(0, 1, 3)::equals);
+  }
+
+  @Test
+  void aFormerMemberThatWaitsKeepsItsStateAlsoAfterARestart() throws IOException {
+    found();
+    throwing = Set.of(2);
+    write();
+    awaitState(2, State.WAITING);
+    cluster.stop(2);
+    cluster.catalog(0).setReplicas("g", 2).join();
+    Wait.seconds(30).until(() -> cluster.node(0).membership(group).members().size() == 2);
+
+    start(2);
+    awaitWarning("only right state");
+    assertEquals(List.of(0, 1, 2), holders());
+
+    assertEquals(
+        Status.OK, cluster.node(0).control().resolveDispute(group, cluster.id(0)).join().status());
+    Wait.seconds(120).until(this::holders, List.of(0, 1)::equals);
+  }
+
+  @Test
+  void allStatesOfADisputeStayUntilTheOperatorHasDecided() throws IOException {
+    found();
+    miscounting = Set.of(0, 1);
+    IntStream.range(0, 8).forEach(each -> write());
+    awaitState(2, State.DISPUTED);
+    miscounting = Set.of();
+
+    cluster.catalog(0).setReplicas("g", 1).join();
+    awaitWarning("stays, because the states differ");
+    assertEquals(List.of(0, 1, 2), holders());
+    Wait.seconds(1)
+        .until(
+            () -> holders().stream().map(this::checkStop).toList(),
+            checks -> checks.stream().noneMatch(StopCheck::isSafe));
+
+    assertEquals(
+        Status.OK, cluster.node(0).control().resolveDispute(group, cluster.id(2)).join().status());
+    Wait.seconds(120).until(this::holders, all -> all.size() == 1);
+    assertEquals("8", read());
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -214,7 +213,7 @@ public final class ReplicaCheck {
     boolean isLearning = false;
     for (ReadOnlyGroup group : groups.values()) {
       GroupView view = group.view();
-      if (!view.membership().contains(self) || view.participation() == Participation.ENDED) {
+      if (!view.membership().contains(self) || group.life().hasEnded()) {
         continue;
       }
 
