@@ -129,6 +129,7 @@ public final class Replica {
 
   private long now;
   private boolean isStarted;
+  private boolean startsWithoutRoom;
 
   /**
    * Why the log may lack votes; null if it is complete. If it may lack some, this node only learns.
@@ -254,6 +255,11 @@ public final class Replica {
     instances.accept(instance, ballot, value);
   }
 
+  /** Notes before the first step that the disk may lack the room to write the votes again. */
+  public void startWithoutRoom() {
+    startsWithoutRoom = true;
+  }
+
   /**
    * Notes the checksum of a value that was executed before the start: the last value of the
    * checkpoint, or a vote that a machine has applied. Rules V1, V6.
@@ -367,6 +373,10 @@ public final class Replica {
     considerVoting();
     releases.settle(now);
     proposer.consider(requests.isWaiting(), now);
+    if (stall != null || startsWithoutRoom) {
+      startsWithoutRoom = false;
+      countOwnVotes();
+    }
     requests.reads().pump(lease, readIndex(), leading().node(), proposer.mayLead(), now);
     proposer.pump(now);
     Ballot leading = leading();
@@ -377,6 +387,32 @@ public final class Replica {
     requests.forwarder().pump(leading, options.self(), now);
     requests.changes().pump(leading, now);
     invariants.check();
+  }
+
+  /**
+   * Takes the synced votes of a sole member as chosen, although their ballot has ended. Rule A12. A
+   * membership change is left to the next ballot.
+   */
+  private void countOwnVotes() {
+    if (state.membership().members().size() != 1
+        || !state.membership().contains(options.self())
+        || proposer.phase() != Phase.IDLE
+        || damage != null
+        || lostUpTo > 0
+        || !out.isAllDurable()) {
+      return;
+    }
+    while (!disagreement.isOpen()) {
+      long next = instances.chosenUpTo() + 1;
+      Instances.Slot vote = instances.get(next);
+      if (vote == null
+          || vote.accepted == null
+          || vote.accepted.epoch() != state.membership().version()
+          || vote.value.kind() == Value.Kind.CHANGE) {
+        return;
+      }
+      learner.counted(next, vote.value);
+    }
   }
 
   private void agreed() {

@@ -106,6 +106,11 @@ final class StepOutput {
     return upTo <= durable;
   }
 
+  /** Whether all writes so far are known to be synced. */
+  boolean isAllDurable() {
+    return ready.writes.isEmpty() && isDurable(serial);
+  }
+
   /** A checkpoint of another node was installed. */
   void installed(long upTo) {
     ready.installedUpTo = upTo;

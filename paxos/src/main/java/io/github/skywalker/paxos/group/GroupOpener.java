@@ -162,12 +162,22 @@ public final class GroupOpener {
     }
     boolean isFounded = group.membership().isPresent() && replica.chosenUpTo() == 0;
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
+    if (replica.state().membership().members().size() == 1 && lacksRoomForCopy(store)) {
+      replica.startWithoutRoom();
+    }
     replica.setLagBudget(services.limits().lagBudget());
     opened.groupLoop().opened(fault);
     if (losses != null && fault == null && !returns && replica.damage() == null) {
       opened.groupLoop().boundLoss(losses, state);
     }
     return opened;
+  }
+
+  /**
+   * Whether the log would come near the reserve if all groups wrote their votes again. Rule A12.
+   */
+  private boolean lacksRoomForCopy(LogStore store) throws IOException {
+    return store.spareBytes() - node.diskReserveBytes() < store.usedBytes();
   }
 
   /** Returns the lost records of a damaged group; null if it may have lost votes for good. */

@@ -302,6 +302,21 @@ public final class GroupOracle {
     checkKnown(observed, replica);
     Membership membership = replica.state().membership();
     checkMembership(observed, replica.chosenUpTo(), membership);
+    countFoundVotes(observed, replica);
+  }
+
+  /**
+   * Counts the votes of a sole member that were on disk before a crash hid their sync. Rule A12.
+   */
+  private void countFoundVotes(ObservedReplica observed, Replica replica) {
+    HeldInstances.votes(replica)
+        .forEach(
+            (instance, ballot) -> {
+              if (instance > chosen.size()
+                  && Set.of(observed.nodeId()).equals(chosen.members(ballot.epoch()))) {
+                voted(ballot, instance, observed);
+              }
+            });
   }
 
   /** Notes that a node has found damage in its log that concerns this group. */
