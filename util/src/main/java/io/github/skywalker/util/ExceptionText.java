@@ -66,9 +66,19 @@ public final class ExceptionText {
         : exception;
   }
 
-  /** Replaces each quotation in a text by the class of its exception. */
+  /**
+   * Replaces each quotation in a text by the class of its exception, and by a shortage that it
+   * names.
+   */
   public static String withoutMessages(String text) {
-    return QUOTATION.matcher(text).replaceAll("$1");
+    return QUOTATION
+        .matcher(text)
+        .replaceAll(
+            found ->
+                "$1"
+                    + ProcessShortage.namedIn(found.group(2))
+                        .map(words -> " (" + words + ")")
+                        .orElse(""));
   }
 
   /** Removes the marks from a text. */

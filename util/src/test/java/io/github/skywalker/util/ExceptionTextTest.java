@@ -15,6 +15,14 @@ final class ExceptionTextTest {
       List.of("secret", "]", "]]", "[[", "[[\ta.B: ", ": ", " ", "\n", "\u2028", "$1", "\\", "\"");
 
   @Test
+  void aHiddenMessageStillNamesItsShortage() {
+    String text = ExceptionText.quote(new IllegalStateException("secret: Too many open files"));
+    assertEquals(
+        "java.lang.IllegalStateException (Too many open files)",
+        ExceptionText.withoutMessages(text));
+  }
+
+  @Test
   void aQuotationIsShownWithItsMessageOrOnlyAsItsClass() {
     String text = "failed: " + ExceptionText.quote(new IllegalStateException("a[0]")) + ", at 5";
 
