@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.CapturedQuery;
@@ -15,24 +16,34 @@ import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.api.UnavailableStateException;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.disk.FileDisk;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One machine of a managed group fails in a call that executes no command. */
+/** One machine of a managed group fails to read its state, in each kind of call. */
+@Tag("extended")
 @VirtualTime
 final class UnreadableStateTest {
 
   enum Call {
+    EXECUTE,
     QUERY,
     CAPTURE_QUERY,
     ANSWER,
@@ -71,7 +82,7 @@ final class UnreadableStateTest {
 
     @Override
     public byte[] execute(Execution execution) {
-      return new byte[] {++count};
+      return read(Call.EXECUTE, ++count);
     }
 
     @Override
@@ -183,7 +194,7 @@ final class UnreadableStateTest {
         var unused =
             victim().read(group, ReadConsistency.LOCAL, Executors.callable(() -> failIn(call)));
       }
-      case CAPTURE_DIGEST, DIGEST ->
+      case EXECUTE, CAPTURE_DIGEST, DIGEST ->
           Wait.seconds(30)
               .until(
                   () -> {
@@ -215,6 +226,32 @@ final class UnreadableStateTest {
     Wait.seconds(60).until(() -> machinesOfVictim == 2);
     requireCount();
     assertEquals(1, victim().statistics().repairs().begun().get(RepairCause.DAMAGED_FILE));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anUnavailableStateIsOpenedAgainWithoutARepair(Call call) throws IOException {
+    provoke(call, new UnavailableStateException("Too many open files", null));
+
+    Wait.seconds(60).until(() -> machinesOfVictim == 2);
+    requireCount();
+    requireNoRepair();
+  }
+
+  @Test
+  void theLastCopyOfAStateIsKeptAlthoughItIsDamaged() throws IOException {
+    long instance = victim().control().local().checkpoint(group).join();
+    cluster.stop(2);
+    GroupCheckpoints kept = GroupCheckpoints.open(new FileDisk(), cluster.dataDirectory(2), group);
+    Path checkpoint = kept.directoryOf(instance);
+    String file = kept.manifest(instance).files().get(0).name();
+    Files.writeString(checkpoint.resolve(file), "rotten");
+
+    assertNull(
+        IntactCheckpoint.find(
+            kept, Skips.NONE, instance, each -> IntactCheckpoint.Use.ALL, members -> false));
+
+    assertEquals("rotten", Files.readString(checkpoint.resolveSibling("suspect").resolve(file)));
   }
 
   @ParameterizedTest

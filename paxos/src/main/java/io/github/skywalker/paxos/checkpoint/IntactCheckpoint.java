@@ -75,6 +75,7 @@ public final class IntactCheckpoint {
       Predicate<Membership> canFetch)
       throws IOException {
     List<Long> instances = checkpoints.instances();
+    boolean hasKeptOne = false;
     for (int i = 0; i < instances.size(); i++) {
       long instance = instances.get(i);
       long earlier = i + 1 < instances.size() ? instances.get(i + 1) : 0;
@@ -94,8 +95,13 @@ public final class IntactCheckpoint {
         if (fault == null) {
           deleteSkipped(checkpoints, skips);
           return new Found(image, null);
-        } else if ((own == null || earlier < logBeginsAfter) && canFetch.test(image.membership())) {
+        }
+        boolean isNeeded = own == null || earlier < logBeginsAfter;
+        if (isNeeded && canFetch.test(image.membership())) {
           return new Found(image, fault);
+        } else if (isNeeded && !hasKeptOne) { // Its other files may be the last copy of their data.
+          checkpoints.suspect().keepNewest();
+          hasKeptOne = true;
         }
         problem = fault.detail();
       } catch (DamagedException damaged) {
