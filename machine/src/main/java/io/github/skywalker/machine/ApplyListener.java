@@ -34,7 +34,7 @@ public interface ApplyListener {
   /**
    * Called if a value or a checkpoint cannot be applied. The applier applies no further values.
    *
-   * @param fault the exception, if a machine may have thrown it; otherwise null
+   * @param fault the exception; null if there is none
    */
   void failed(long instance, String why, @Nullable Throwable fault);
 

@@ -197,7 +197,7 @@ class ApplierTest {
 
         @Override
         public void failed(long instance, String why, Throwable fault) {
-          events.add((fault == null ? "failed: " : "a machine failed: ") + why);
+          events.add((fault == null ? "failed: " : "thrown: ") + why);
         }
 
         @Override
@@ -567,7 +567,7 @@ class ApplierTest {
 
     assertEquals(1, readInstances.size());
     String failure =
-        "failed: instance 4 cannot be applied from the log: java.io.IOException: unreadable";
+        "thrown: instance 4 cannot be applied from the log: java.io.IOException: unreadable";
     assertEquals(1, events.stream().filter(failure::equals).count());
     assertEquals("caller 10 lost", events.get(events.size() - 1));
   }
@@ -737,7 +737,7 @@ class ApplierTest {
     List<String> expected = executed(1, 8);
     expected.add("execute 9");
     expected.add(
-        "failed: instance 9 cannot be applied from the log: java.lang.IllegalStateException: bug");
+        "thrown: instance 9 cannot be applied from the log: java.lang.IllegalStateException: bug");
     expected.add("caller 9 lost");
     expected.add("caller 10 lost");
     assertEquals(expected, events);

@@ -1,11 +1,11 @@
 package io.github.skywalker.machine.rocksdb;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.skywalker.machine.rocksdb.Texts.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
 import io.github.skywalker.api.Execution;
-import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -13,6 +13,9 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.operations.Operations;
+import io.github.skywalker.paxos.operations.Report;
+import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.util.Await;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -20,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -32,6 +34,7 @@ final class HealingProcess {
 
   static final String TYPE = "table";
   static final String ANSWER = "answer: ";
+  static final String BUG = "This node has a bug";
   static final int LARGE_BYTES = 32 << 10;
   static final Codecs<String, String, String> CODECS =
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());
@@ -52,13 +55,15 @@ final class HealingProcess {
       new SplittableRandom(execution.instance() ^ words.get(1).hashCode()).nextBytes(value);
       state.put(bytes(words.get(1)), value);
       if (words.size() > 2 && Splitter.on(',').splitToList(words.get(2)).contains(address)) {
-        if (words.size() > 3) {
-          Await.slowly(120, "the signal").until(() -> Files.exists(Path.of(words.get(3))));
+        switch (words.get(0)) {
+          case "diverge" -> state.put(bytes("wrong"), value);
+          case "throw-until" -> checkState(Files.exists(Path.of(words.get(3))), BUG);
+          case "throw-after" -> {
+            Await.slowly(120, "the signal").until(() -> Files.exists(Path.of(words.get(3))));
+            throw new IllegalStateException(BUG);
+          }
+          default -> throw new IllegalArgumentException(command);
         }
-        if (words.get(0).equals("throw")) {
-          throw new IllegalStateException("This node has a bug");
-        }
-        state.put(bytes("wrong"), value);
       }
       return "done";
     }
@@ -125,26 +130,23 @@ final class HealingProcess {
       case "nodes" -> node.control().catalog().layout().nodes().size();
       case "create" -> node.control().catalog().createGroup(TYPE, TYPE, 3).join();
       case "state" -> node.report(group).state();
-      case "log" -> node.report(group).logInstances();
+      case "ready" -> node.health().isReady();
       case "repairs" -> node.statistics().repairs().begun();
       case "checkpoint" -> node.control().local().checkpoint(group).join();
       case "has" ->
           CODECS.result(
               node.query(group, CODECS.query(words.get(2)), ReadConsistency.LOCAL).join());
-      case "skip" -> {
-        FailedCommand failed = node.control().failedCommand(group).join();
-        yield failed.commands().size()
-            + " "
-            + node.control()
-                .skipCommand(
-                    group,
-                    failed.instance(),
-                    failed.commands().get(0).number(),
-                    Set.of(Integer.parseInt(words.get(2))))
-                .join()
-                .status();
-      }
+      case "skywalker" -> operate(node, words.get(2), words.subList(3, words.size()));
       default -> throw new IllegalArgumentException(words.toString());
     };
+  }
+
+  /** Runs a command of the tool as the admin port does. Returns its exit code and its output. */
+  private static String operate(Node node, String name, List<String> arguments) {
+    Request request = new Request(Operations.named(name), arguments, 0);
+    Report report = request.runThrough(node).join();
+    return (request.operation().isSuccess(report) ? "0 " : "1 ")
+        + request.show(report)
+        + request.complaint(report);
   }
 }
