@@ -7,6 +7,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
@@ -50,6 +51,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   private final Fabric fabric;
   private final int version;
   private final TransferMachine transfers;
+  private final Supplier<Optional<StateDigest>> digest;
 
   /** Null after a restore of the cluster, whose log is not observed. */
   private final @Nullable Observed observed;
@@ -83,6 +85,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       TransferMachine transfers,
       @Nullable Observed observed,
       @Nullable MachineDisk stored,
+      Supplier<Optional<StateDigest>> digest,
       Supplier<Path> newDirectory) {
     this.process = process;
     this.disk = process.host().disk();
@@ -91,6 +94,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     this.transfers = transfers;
     this.observed = observed;
     this.stored = stored;
+    this.digest = digest;
     boolean hasFiles = process.host().swarm().has(Feature.IMMUTABLE_FILES);
     this.newSegments =
         () -> hasFiles ? new SegmentMachine(disk, newDirectory.get(), fabric.figures()) : null;
@@ -157,6 +161,11 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   @Override
   public Optional<FeedOptions> feedOptions() {
     return transfers.feedOptions();
+  }
+
+  @Override
+  public Optional<StateDigest> stateDigest() {
+    return digest.get();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.DisputeOperator;
 import io.github.skywalker.testkit.sim.loads.MixedMachine;
 import io.github.skywalker.testkit.sim.loads.ReleaseOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
@@ -71,6 +72,7 @@ final class MixedRun {
   private final RoutedClients clients;
   private final CatalogOperator operator;
   private final ReleaseOperator releaseOperator;
+  private final DisputeOperator disputes;
   private final SpecialRequests requests;
   private final FeedsRun feeds;
   private final OlderFormat format;
@@ -96,6 +98,7 @@ final class MixedRun {
     this.clients = new RoutedClients(script, agenda, null, releases);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
+    this.disputes = new DisputeOperator(script, agenda);
     this.requests = new SpecialRequests(script, agenda, clients, operator, releases);
     this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
     this.format = new OlderFormat(script, operator);
@@ -148,6 +151,7 @@ final class MixedRun {
         feeds.machine(host, group),
         observed,
         disk,
+        () -> disputes.digest(host),
         () -> SEGMENTS.resolve(Integer.toString(++directories)));
   }
 
@@ -216,6 +220,7 @@ final class MixedRun {
     feeds.begin();
     clients.begin(operator);
     requests.begin(format::isOver);
+    disputes.begin(format::isOver);
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();

@@ -56,11 +56,18 @@ public final class Pairs {
   /** The features that cannot happen in the older format, with the reasons. */
   private static final Map<Feature, String> NEED_NEWEST_FORMAT =
       Map.of(
-          Feature.MESSAGES, "messages wait for format 4",
-          Feature.VERSIONS, "versions rise only in format 4",
-          Feature.SKIPS, "before format 4, a replica halts when its machine throws",
-          Feature.WITNESSES, "a witness joins only a cluster in format 4",
-          Feature.FULL_DISKS, "batches have the mark of a full disk only in format 4");
+          Feature.MESSAGES,
+          "messages wait for format 4",
+          Feature.VERSIONS,
+          "versions rise only in format 4",
+          Feature.SKIPS,
+          "before format 4, a replica halts when its machine throws",
+          Feature.DISPUTES,
+          "a decision needs format 4",
+          Feature.WITNESSES,
+          "a witness joins only a cluster in format 4",
+          Feature.FULL_DISKS,
+          "batches have the mark of a full disk only in format 4");
 
   private record Pair(Part first, Part second) {
     @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupReport;
@@ -145,6 +146,19 @@ final class RebuildsRun {
     }
   }
 
+  /** Asks for a single replica for a while. Rules I4, I5. */
+  private void requireNoRemoval(Host observer) {
+    Catalog catalog = ManagedScript.catalog(observer);
+    cluster.call("fewer replicas", () -> catalog.setReplicas(TableCluster.NAME, 1));
+    cluster.pass(2);
+    cluster.require(
+        cluster.members(observer, TableCluster.NAME).equals(table.hosts),
+        "a state that may be the right one stays",
+        "%s",
+        script.healths());
+    cluster.call("three replicas", () -> catalog.setReplicas(TableCluster.NAME, 3));
+  }
+
   /** Names the right state, at any node. */
   private void decide(Host right) {
     ClusterControl control = Script.node(cluster.anyOf(cluster.running())).control();
@@ -163,7 +177,8 @@ final class RebuildsRun {
     Host healthy = cluster.anyOf(table.hosts);
     List<Host> victims = others(healthy).subList(0, 1 + script.random.nextInt(2));
     throwOn(victims, healthy);
-    cluster.pass(script.random.nextInt(6));
+    cluster.pass(1 + script.random.nextInt(4));
+    requireNoRemoval(healthy);
     table.bugs = (host, version) -> Bug.NONE;
     table.awaitEqualStates();
     requireNoRepair(table.hosts);
@@ -241,6 +256,7 @@ final class RebuildsRun {
     write(writer, 2); // This needs the vote of the minority.
     majority.get(1).start();
     cluster.pass(2);
+    requireNoRemoval(writer);
     requireNoRepair(table.hosts);
 
     decide(cluster.anyOf(right));

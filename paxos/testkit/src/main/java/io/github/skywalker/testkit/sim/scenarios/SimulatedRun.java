@@ -368,7 +368,8 @@ public final class SimulatedRun {
         public void statesDiffer(int group, long instance, Set<Integer> nodes) {
           figures.count(RightStates.DIFFERENCES);
           if (swarm.seed.scenario() == Scenario.REBUILDS
-              || swarm.seed.scenario() == Scenario.BUGS) {
+              || swarm.seed.scenario() == Scenario.BUGS
+              || swarm.has(Feature.DISPUTES)) {
             return; // These runs give machines a bug, and compare the states themselves.
           }
           judge.fail(

@@ -28,6 +28,8 @@ public enum Feature {
   VERSIONS("versions raised"),
   /** Commands throw, and an operator skips them. */
   SKIPS("commands skipped"),
+  /** Digests differ, and an operator names a state. */
+  DISPUTES("decision: OK"),
   /** One node is a witness. */
   WITNESSES("memberships with witnesses"),
   /** Nodes are drained, so that other nodes follow their groups before they become members. */
