@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.Skips;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,31 @@ public record DisputeState(
     return evidence != null && skips.span(since) && skips.span(evidence.instance())
         ? new DisputeState(decision, null, 0, isOverruled() ? standing : Standing.IN_USE)
         : this;
+  }
+
+  /**
+   * Lets the members that serve take the place of keepers that have all left the group. The state
+   * of a keeper goes only when an intact one remains. Rules H9, I3.
+   */
+  DisputeState withSuccessors(Survey survey, Situation now) {
+    if (!isOverruled()
+        || decision.keepers().stream()
+            .anyMatch(
+                node -> now.fullMembers().contains(node) || survey.answers().containsKey(node))) {
+      return this;
+    }
+    List<Integer> keepers = new ArrayList<>(decision.keepers());
+    survey.nodes(answer -> answer.holds(decision.instance()) && !answer.isInDispute()).stream()
+        .filter(now.fullMembers()::contains)
+        .forEach(keepers::add);
+    Decision wider =
+        new Decision(
+            decision.round(),
+            decision.node(),
+            decision.instance(),
+            List.copyOf(keepers),
+            decision.passed());
+    return new DisputeState(wider, evidence, since, standing);
   }
 
   /** Notes that the overruled state is gone. */

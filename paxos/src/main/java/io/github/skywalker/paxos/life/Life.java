@@ -604,6 +604,7 @@ public final class Life {
           return;
         }
       } else if (rebuild != null) {
+        setDispute(dispute.withSuccessors(survey, now));
         rebuild.ask(survey, dispute, now);
         polls.handOver(survey, now);
       } else if (dispute.isOutvoted()) {
