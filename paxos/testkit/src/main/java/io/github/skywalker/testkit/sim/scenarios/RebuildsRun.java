@@ -374,6 +374,8 @@ final class RebuildsRun {
     script.crash(absent);
     write(writer, 2);
     List.of(writer, needed).forEach(this::cleanLog);
+    List.of(writer, needed).forEach(this::restart); // They also hold recent values in memory.
+    write(writer, 1);
     absent.occupyMachines(2 * script.swarm.leaseNanos);
     absent.start();
     var first = table.bugs;
