@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedStatus;
@@ -216,10 +217,15 @@ final class ReleasedSites implements AutoCloseable {
 
   /** Describes the sender's events after the position of the consumer, up to the newest one. */
   List<String> unreadEvents(Site site) throws Exception {
+    return events(site, feed(site).forConsumer(CONSUMER));
+  }
+
+  /** Describes the events of a subscription to the sender, up to the newest one. */
+  List<String> events(Site site, Feed source) throws Exception {
     FeedStatus status = get(feed(site).status());
     BlockingQueue<FeedEvent> events = new LinkedBlockingQueue<>();
     List<String> lines = new ArrayList<>();
-    FeedSubscription subscription = feed(site).forConsumer(CONSUMER).listen(events::add);
+    FeedSubscription subscription = source.listen(events::add);
     try (subscription) {
       FeedEvent event;
       do {

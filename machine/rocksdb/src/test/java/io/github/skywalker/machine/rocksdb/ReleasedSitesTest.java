@@ -10,8 +10,11 @@ import static io.github.skywalker.machine.rocksdb.ReleasedSitesWriter.BACKUP;
 import static io.github.skywalker.machine.rocksdb.ReleasedSitesWriter.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.machine.rocksdb.ReleasedSites.Site;
 import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.util.Await;
@@ -22,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -98,8 +102,30 @@ class ReleasedSitesTest {
       sites.start(EAST);
 
       assertDelivered(sites, EAST, 4, journal);
-      assertEventsContinue(sites, EAST, BACKUP, 2);
+      if (Releases.formatOf(release) < 5) {
+        assertEventsContinue(sites, EAST, BACKUP, 2);
+      } else {
+        assertConsumerLearnsOfTheRestore(sites);
+        List<String> released = withoutPositions(events(BACKUP));
+        List<String> all = withoutPositions(sites.events(EAST, sites.feed(EAST).fromOldest()));
+        assertIterableEquals(
+            released, all.subList(all.size() - 2 - released.size(), all.size() - 2));
+      }
     }
+  }
+
+  private static void assertConsumerLearnsOfTheRestore(ReleasedSites sites) {
+    try (FeedSubscription consumer =
+        sites.feed(EAST).forConsumer(ReleasedSites.CONSUMER).listen(event -> {})) {
+      Throwable end =
+          assertThrows(ExecutionException.class, () -> get(consumer.ended())).getCause();
+      assertEquals(FeedException.Reason.HISTORY_CHANGED, ((FeedException) end).reason());
+    }
+  }
+
+  /** A position names the history of its group, which a restore changes. */
+  private static List<String> withoutPositions(List<String> events) {
+    return events.stream().map(line -> line.substring(line.indexOf(' '))).toList();
   }
 
   /** Checks that the target has executed each message once and in order, and the sender's state. */
