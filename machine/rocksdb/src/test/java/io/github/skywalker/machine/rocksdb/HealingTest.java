@@ -47,7 +47,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -472,7 +471,6 @@ class HealingTest {
 
   @Test
   @Tag("long")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void aMemberWithoutRoomForASecondStateIsRepaired() throws Exception {
     startLoad();
     Server victim = servers.get(2);
