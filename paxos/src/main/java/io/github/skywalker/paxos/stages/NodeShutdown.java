@@ -86,11 +86,14 @@ public final class NodeShutdown {
    */
   public CompletableFuture<Void> begin() {
     feeds.close("the node was closed");
+    CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
+    // This comes first, so that a step which meets the closed registry is not logged as a failure.
+    CompletableFuture<Void> stepsStopped =
+        managed == null || nodeGroups.registry.isClosed() ? none : managed.stop();
     if (nodeGroups.registry.close()) {
       resources.machines().announceEnd();
-      CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
       CompletableFuture<Void> unused =
-          (managed == null ? none : managed.stop())
+          stepsStopped
               .thenCompose(nothing -> nodeGroups.close(endCalls, late))
               .thenCompose(nothing -> managed == null ? none : managed.endRequests())
               .thenCompose(nothing -> resources.closeLog())
