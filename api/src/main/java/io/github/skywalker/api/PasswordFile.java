@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * A file with a password in its first line, in UTF-8. Only the program should be able to read it.
+ * A file with a password in its first line, in an encoding of {@link TextFile}. Only the program
+ * should be able to read it.
  *
  * @param file the path of the file
  */
@@ -22,12 +23,10 @@ public record PasswordFile(Path file) implements TlsOptions.KeyPassword {
 
   @Override
   public char[] read() throws IOException {
-    return PemFile.text(TlsFiles.bytes(file))
-        .lines()
-        .findFirst()
-        .filter(line -> !line.isEmpty())
-        .orElseThrow(
-            () -> new IOException("The first line of the password file " + file + " is empty"))
-        .toCharArray();
+    String line = TextFile.firstLine(TlsFiles.requireRegular(file));
+    if (line.isEmpty()) {
+      throw new IOException("The first line of the password file " + file + " is empty");
+    }
+    return line.toCharArray();
   }
 }

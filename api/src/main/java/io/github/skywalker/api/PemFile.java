@@ -2,8 +2,6 @@ package io.github.skywalker.api;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
@@ -53,7 +51,7 @@ record PemFile(Path path, byte[] bytes, List<Block> blocks) {
    * @throws IOException if the file is empty, or a block is incomplete or not in base64
    */
   static PemFile of(Path path, byte[] bytes) throws IOException {
-    String text = text(bytes);
+    String text = TextFile.decode(bytes);
     if (text.isBlank()) {
       throw new IOException(path + " is empty");
     }
@@ -77,17 +75,6 @@ record PemFile(Path path, byte[] bytes, List<Block> blocks) {
               + " Copy the whole file again.");
     }
     return new PemFile(path, bytes, blocks);
-  }
-
-  /** Decodes text in the encoding that its byte-order mark states. Without a mark, it is UTF-8. */
-  static String text(byte[] bytes) {
-    Charset charset = StandardCharsets.UTF_8;
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-    if (mark == 0xFEFF || mark == 0xFFFE) {
-      charset = StandardCharsets.UTF_16; // It reads the mark to find the order of the bytes.
-    }
-    String text = new String(bytes, charset);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
   /**

@@ -33,9 +33,6 @@ public final class TlsFiles {
   /** The only version of TLS that is used. */
   public static final String PROTOCOL = "TLSv1.3";
 
-  /** The size limit of a file, which is enough for thousands of certificates. */
-  private static final long MAX_FILE_BYTES = 16 << 20;
-
   /** The password of key stores that exist only in memory. */
   private static final char[] NO_PASSWORD = {};
 
@@ -191,16 +188,25 @@ public final class TlsFiles {
     return List.of(bytes(options.certificate()), bytes(options.key()), bytes(options.authority()));
   }
 
-  /** Reads a file, unless it is too large. */
-  static byte[] bytes(Path file) throws IOException {
+  private static byte[] bytes(Path file) throws IOException {
+    return TextFile.bytes(requireRegular(file));
+  }
+
+  /** Refuses a pipe, because it cannot be read again. */
+  static Path requireRegular(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException("There is no file " + file);
     }
-    if (Files.size(file) > MAX_FILE_BYTES) {
-      throw new IOException(
-          file + " is too large for certificates or a key; at most " + MAX_FILE_BYTES + " bytes");
-    }
-    return Files.readAllBytes(file);
+    return file;
+  }
+
+  /**
+   * Reads the certificates in one file, for a client that needs only authorities.
+   *
+   * @throws IOException if the file has none; the message names the file and the cause
+   */
+  public static List<X509Certificate> readCertificates(Path file) throws IOException {
+    return PemFile.of(file, TextFile.bytes(file)).certificates();
   }
 
   private Material material(List<byte[]> bytes) throws IOException {

@@ -124,7 +124,7 @@ final class SourceFlags {
     }
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (authority != null) {
-      builder.trustManager(authority.toFile());
+      builder.trustManager(TlsFiles.readCertificates(authority));
     }
     return ((JdkSslContext) builder.build()).context();
   }

@@ -3,13 +3,11 @@ package io.github.skywalker.examples.libpaxos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.TextFile;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.Printable;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -34,8 +32,6 @@ final class Configuration {
 
   /** The highest id in the file. A member's node id is one higher, because node ids begin at 1. */
   static final int MAX_ID = 999;
-
-  private static final int MAX_FILE_BYTES = 1 << 20;
 
   /** The members of the group, by their id in the file. */
   final NavigableMap<Integer, Member> acceptors = new TreeMap<>();
@@ -62,7 +58,7 @@ final class Configuration {
   /** Reads a file. The message of an {@link IllegalArgumentException} names the invalid line. */
   static Configuration read(Path file) throws IOException {
     Configuration configuration = new Configuration();
-    List<String> lines = text(file).lines().toList();
+    List<String> lines = TextFile.readSettings(file).lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String[] words = lines.get(i).replaceFirst("(^|\\h)#.*", "").strip().split("\\h+", 2);
       try {
@@ -79,18 +75,6 @@ final class Configuration {
           file + " has no replica or acceptor. Add a line like: replica 0 127.0.0.1 8800");
     }
     return configuration;
-  }
-
-  private static String text(Path file) throws IOException {
-    byte[] bytes;
-    try (InputStream in = new FileInputStream(file.toFile())) {
-      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-    }
-    if (bytes.length > MAX_FILE_BYTES) {
-      throw new IOException(file + " is not a paxos.conf: it has more than 1 MiB");
-    }
-    boolean hasUtf16Mark = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xfe;
-    return new String(bytes, hasUtf16Mark ? StandardCharsets.UTF_16 : UTF_8).replace("\uFEFF", "");
   }
 
   private void set(String key, String value) {

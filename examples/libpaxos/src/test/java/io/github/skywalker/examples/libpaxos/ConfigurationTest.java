@@ -93,7 +93,7 @@ class ConfigurationTest {
   @ParameterizedTest
   @CsvSource({
     "acceptor 3 paxos.conf, paxos.conf has no acceptor 3",
-    "learner missing.conf, missing.conf (",
+    "learner missing.conf, There is no file missing.conf",
     "client paxos.conf 0, OUTSTANDING must be",
     "client paxos.conf 1 2000000, SIZE must be",
     "client paxos.conf 1000 1000000, OUTSTANDING times SIZE"

@@ -1,11 +1,10 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.TextFile;
 import io.github.skywalker.api.TlsOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Set;
@@ -100,13 +99,11 @@ public record AdminOptions(
    * @throws IOException if the file cannot be read, or has no valid token; the message names it
    */
   public AdminOptions withTokenFile(Path file) throws IOException {
-    try (var lines = Files.lines(file)) {
-      String first = lines.findFirst().orElse("").replace("\uFEFF", "").strip();
+    String first = TextFile.firstLine(file).strip();
+    try {
       return new AdminOptions(address, first, hostNames, tls, file);
     } catch (IllegalArgumentException invalid) {
       throw new IOException(file + ": " + invalid.getMessage(), invalid);
-    } catch (UncheckedIOException unreadable) {
-      throw new IOException(file + " cannot be read as text", unreadable);
     }
   }
 

@@ -1,17 +1,16 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.TextFile;
+import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -102,13 +101,7 @@ public final class AdminAccess implements Transport {
   }
 
   private static String token(Path file) throws IOException {
-    String token;
-    try {
-      token = Files.readString(file).lines().findFirst().orElse("").replace("\uFEFF", "").strip();
-    } catch (IOException unreadable) {
-      throw new IOException(
-          "The token cannot be read from " + file + ". Name a readable text file.", unreadable);
-    }
+    String token = TextFile.firstLine(file).strip();
     if (!token.matches("\\p{Graph}+")) { // The HTTP client would print such a token in its error.
       throw new IOException(
           "The first line of "
@@ -119,23 +112,21 @@ public final class AdminAccess implements Transport {
   }
 
   private static SSLContext trust(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+    try {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+      for (Certificate each : TlsFiles.readCertificates(file)) {
         trusted.setCertificateEntry("authority-" + trusted.size(), each);
       }
-      if (trusted.size() == 0) {
-        throw new GeneralSecurityException("no certificate");
-      }
+
       TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
       managers.init(trusted);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, managers.getTrustManagers(), null);
       return context;
-    } catch (IOException | GeneralSecurityException unreadable) {
+    } catch (GeneralSecurityException unusable) {
       throw new IOException(
-          file + " must be a readable file with certificates in PEM.", unreadable);
+          "The certificates in " + file + " cannot be used: " + unusable.getMessage(), unusable);
     }
   }
 }

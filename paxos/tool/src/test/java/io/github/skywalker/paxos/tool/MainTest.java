@@ -24,6 +24,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -273,6 +274,12 @@ class MainTest {
 
     access.replaceAll(word -> word.replace("127.0.0.1", "localhost"));
     expect(0, "formats --admin-ca " + own.authority(), "finalized");
+    for (String encoding : List.of("UTF-8", "UTF-16LE")) {
+      Path saved = directory.resolve(encoding);
+      Files.writeString(
+          saved, "\uFEFF" + Files.readString(own.authority()), Charset.forName(encoding));
+      expect(0, "formats --admin-ca " + saved, "finalized");
+    }
     expect(3, "formats", "add --admin-ca if it uses TLS");
     expect(3, "formats --admin-ca " + other.authority(), "PKIX");
   }

@@ -1,14 +1,9 @@
 package io.github.skywalker.examples.saber.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.api.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,8 +19,6 @@ import java.util.TreeSet;
  * settings can be reported.
  */
 public final class ConfigFile {
-
-  private static final int MAX_BYTES = 1 << 20;
 
   /** ZooKeeper reads most settings also from a system property with this prefix. */
   private static final String PROPERTY_PREFIX = "zookeeper.";
@@ -65,37 +58,12 @@ public final class ConfigFile {
   private void loadOne(Path file) throws IOException {
     Properties properties = new Properties();
     try {
-      properties.load(new StringReader(readText(file)));
+      properties.load(new StringReader(TextFile.readSettings(file)));
     } catch (IllegalArgumentException escape) {
       throw new IOException(
           file + " has an invalid escape sequence. Write each backslash twice", escape);
     }
     properties.stringPropertyNames().forEach(key -> set(key, properties.getProperty(key)));
-  }
-
-  /** Reads a file in UTF-8 or Latin-1, or in UTF-16 with a byte order mark. */
-  static String readText(Path file) throws IOException {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new IOException(
-          "Cannot read "
-              + file
-              + (Files.exists(file) ? ": it is not a readable file" : ": it does not exist"));
-    }
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_BYTES + 1);
-    }
-    boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-    String text =
-        new String(
-            bytes,
-            isWide
-                ? StandardCharsets.UTF_16
-                : Utf8.isWellFormed(bytes) ? UTF_8 : StandardCharsets.ISO_8859_1);
-    if (bytes.length > MAX_BYTES || text.indexOf('\0') >= 0) {
-      throw new IOException(file + " is not a text file of at most 1 MiB");
-    }
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
   /** Adds or replaces a setting. The key may have the prefix of a system property. */

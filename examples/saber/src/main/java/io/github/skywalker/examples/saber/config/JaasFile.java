@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.config;
 
+import io.github.skywalker.api.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -72,7 +73,7 @@ final class JaasFile {
   }
 
   private static Configuration read(Path file) throws IOException {
-    ConfigFile.readText(file); // Names the reason if the file is missing or not a text.
+    TextFile.requireNoMark(file);
     try {
       return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
     } catch (NoSuchAlgorithmException invalid) {

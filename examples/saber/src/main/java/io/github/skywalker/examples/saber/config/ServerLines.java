@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.config;
 
+import io.github.skywalker.api.TextFile;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -42,7 +43,7 @@ final class ServerLines {
         throw new IllegalArgumentException(
             "The id of this server is missing: write it to " + idFile + ", or give --id");
       }
-      file.set("myid", ConfigFile.readText(idFile));
+      file.set("myid", TextFile.readSettings(idFile));
     }
     int id = file.number("myid", -1, 0, Integer.MAX_VALUE);
     return lines.stream()

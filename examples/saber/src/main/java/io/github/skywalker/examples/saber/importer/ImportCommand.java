@@ -2,6 +2,7 @@ package io.github.skywalker.examples.saber.importer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.api.TextFile;
 import io.github.skywalker.examples.saber.shell.Connector;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -164,7 +165,7 @@ public final class ImportCommand implements Callable<Integer> {
     List<String> credentials =
         auth == null
             ? List.of()
-            : Connector.read(auth).lines().filter(line -> !line.isBlank()).toList();
+            : TextFile.read(auth).lines().filter(line -> !line.isBlank()).toList();
     if (!credentials.stream().allMatch(line -> line.contains(":"))) {
       throw new IllegalArgumentException("Each line of " + auth + " must be USER:PASSWORD");
     }

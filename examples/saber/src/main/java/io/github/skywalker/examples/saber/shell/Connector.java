@@ -2,9 +2,9 @@ package io.github.skywalker.examples.saber.shell;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.github.skywalker.api.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +46,7 @@ public final class Connector {
     config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
     if (file != null) {
       Properties properties = new Properties();
-      properties.load(new StringReader(read(file)));
+      properties.load(new StringReader(TextFile.read(file)));
       properties.forEach(
           (key, value) -> config.setProperty(key.toString(), value.toString().strip()));
     }
@@ -60,15 +60,6 @@ public final class Connector {
     if (System.getenv("LOG_LEVEL") == null
         && LoggerFactory.getLogger("org.apache.zookeeper") instanceof Logger logger) {
       logger.setLevel(Level.OFF);
-    }
-  }
-
-  /** Reads a text file of the user, without its byte-order mark. */
-  public static String read(Path file) throws IOException {
-    try {
-      return Files.readString(file).replace("\uFEFF", "");
-    } catch (IOException failure) {
-      throw new IOException(file + " must be a readable text file in UTF-8", failure);
     }
   }
 
