@@ -12,7 +12,6 @@ import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,25 +148,13 @@ class BackupLoadTest {
   private static void fill(int client, InetSocketAddress server) {
     byte[] value = new byte[1 << 20];
     Random random = new Random(client);
-    for (int i = client; i < MEBIBYTES; i += FILLING_CLIENTS) {
-      random.nextBytes(value);
-      store(server, "large " + i, value);
-    }
-  }
-
-  /** After a pause under this load, a server closes its connections, and briefly new ones. */
-  private static void store(InetSocketAddress server, String key, byte[] value) {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS);
-    while (true) {
-      try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
-        set(connection, key, value);
-        return;
-      } catch (IOException failed) {
-        if (failed instanceof ConnectException || System.nanoTime() - deadline > 0) {
-          throw new UncheckedIOException(failed);
-        }
-        System.out.println(key + " is written again after " + failed);
+    try (RedisClient connection = RedisClient.connect(server, MILLIS)) {
+      for (int i = client; i < MEBIBYTES; i += FILLING_CLIENTS) {
+        random.nextBytes(value);
+        set(connection, "large " + i, value);
       }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
   }
 

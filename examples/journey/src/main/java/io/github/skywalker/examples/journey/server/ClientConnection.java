@@ -206,7 +206,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       if (waiting == null) {
         waiting = parser.next(client.isAuthenticated());
       }
-      if (waiting != null && mayHaveLeft && !isOfOperator(waiting)) {
+      if (waiting != null && mayHaveLeft && !outlastsStay(waiting)) {
         client.close();
         break;
       }
@@ -219,11 +219,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     statistics.add(Statistics.Counter.TOTAL_COMMANDS_PROCESSED, begun);
   }
 
-  /** An operator's connection outlasts its stay, because a repair can be the cause of the end. */
-  private boolean isOfOperator(Request request) {
+  /** A subscriber's commands change no data. An operator's repair can be the cause of the end. */
+  private boolean outlastsStay(Request request) {
+    String name = request instanceof Request.Call call ? call.keyword(0) : "";
     return client.isOperator()
-        && request instanceof Request.Call call
-        && call.keyword(0).equals("journey");
+        ? name.equals("journey")
+        : name.endsWith("subscribe") || (name.equals("ping") && client.isSubscribed());
   }
 
   private ByteBuf output() {

@@ -42,14 +42,15 @@ final class Presence implements AutoCloseable {
   private volatile Stay stay;
   private volatile boolean isCutOff;
 
-  /** A server that is starting is not cut off. Thread: that of this object. */
-  private boolean hasHeardMajority;
+  /** Thread: that of this object. */
+  private final Silence silence;
 
   Presence(Groups groups, Clients clients, Duration lease) {
     this.groups = groups;
     this.placement = groups.placement();
     this.clients = clients;
     this.lease = lease;
+    this.silence = new Silence(lease, System.nanoTime());
     this.stay = new Stay(lease);
   }
 
@@ -100,7 +101,7 @@ final class Presence implements AutoCloseable {
   private void beginNext(InetSocketAddress port) throws InterruptedException {
     Stay next = new Stay(lease);
     next.renew(true); // Another pause during the following steps must end it, too.
-    clients.closeAllButOperators();
+    clients.closeWriters();
     try {
       queue.awaitAccepted(port, lease);
     } catch (IOException failure) {
@@ -117,9 +118,7 @@ final class Presence implements AutoCloseable {
     Collection<Integer> voters = first.isEmpty() ? List.of() : groups.voters(first.getAsInt());
     int self = groups.node().self().nodeId();
     renewed.renew(voters.stream().anyMatch(voter -> voter != self));
-    boolean hearsMajority = isMajorityHeard(voters);
-    hasHeardMajority |= hearsMajority;
-    isCutOff = hasHeardMajority && !hearsMajority && !voters.isEmpty();
+    isCutOff = silence.isCutOff(isMajorityHeard(voters), System.nanoTime()) && !voters.isEmpty();
     if (isCutOff) {
       for (int group = 0; group < placement.groupCount(); group++) {
         placement.id(group).stream().filter(id -> !hears(id)).forEach(renewed::lose);

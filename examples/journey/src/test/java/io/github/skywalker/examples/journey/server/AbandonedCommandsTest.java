@@ -117,6 +117,8 @@ class AbandonedCommandsTest {
       established.add(connect(away));
     }
 
+    RawClient subscriber = connect(away);
+    subscriber.call("SUBSCRIBE news");
     servers.setFrozen(away, true);
     patient.send("INCR elections\r\n");
     for (int i = 0; i < commands.size(); i++) {
@@ -133,6 +135,11 @@ class AbandonedCommandsTest {
     assertNothingLost();
     assertClosed(worker);
     assertEquals(":2", patient.call("INCR elections"));
+    patient.call("PUBLISH news 1");
+    assertEquals("*3 $7 message $4 news $1 1", subscriber.read());
+    assertEquals("*3 $11 unsubscribe $4 news :0", subscriber.call("UNSUBSCRIBE news"));
+    subscriber.send("DEL lock\r\n");
+    assertClosed(subscriber);
     sendAndClose("SET sent once");
     Conditions.await("the command", () -> patient.call("GET sent").equals("$4 once"));
   }

@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.Patience;
 import io.github.skywalker.examples.journey.server.groups.ReadSource;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -34,9 +35,9 @@ final class GroupReads implements ReadSource {
 
     @Override
     public CompletableFuture<Optional<String>> barrier() {
-      return groups
-          .node()
-          .readBarrier(group, ReadConsistency.LINEARIZABLE)
+      return Patience.read(
+              () -> groups.node().readBarrier(group, ReadConsistency.LINEARIZABLE),
+              () -> refusal() == null)
           .handle(
               (instance, failure) ->
                   Optional.ofNullable(failure).map(why -> GroupErrors.ofRead(group, why)));

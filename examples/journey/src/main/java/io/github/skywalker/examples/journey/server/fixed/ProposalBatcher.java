@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.CommandSink;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.Patience;
 import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +40,7 @@ final class ProposalBatcher implements CommandSink {
 
   private final StaticGroups groups;
   private final int group;
-  private final Executor loop;
+  private final Patience patience;
   private final Stay stay;
   private final BatchTrigger trigger;
   private final Queue<Batch> complete = new ArrayDeque<>();
@@ -52,7 +52,7 @@ final class ProposalBatcher implements CommandSink {
   ProposalBatcher(StaticGroups groups, int group, EventExecutor loop, Stay stay) {
     this.groups = groups;
     this.group = group;
-    this.loop = loop;
+    this.patience = new Patience(groups.node(), group, loop, stay);
     this.stay = stay;
     this.trigger = new BatchTrigger(loop, this::flush);
   }
@@ -123,6 +123,7 @@ final class ProposalBatcher implements CommandSink {
     String refusal = groups.availability().refusal(group);
     refusal = refusal != null ? refusal : stay.refusal(group);
     if (refusal != null) {
+      patience.giveUp();
       refuseWaiting(refusal);
       return;
     }
@@ -136,13 +137,7 @@ final class ProposalBatcher implements CommandSink {
       groups.store().raiseFormat(batch.value());
       undecided++;
       undecidedBytes += batch.value().length;
-      groups
-          .node()
-          .propose(
-              group,
-              batch.value(),
-              stay.options(group),
-              result -> loop.execute(() -> decided(batch, result)));
+      patience.propose(batch.value(), result -> decided(batch, result));
     }
   }
 

@@ -1,7 +1,12 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import io.github.skywalker.api.ProposeOptions;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -15,21 +20,36 @@ import org.jspecify.annotations.Nullable;
  * whichever wakes up first. Thread: any.
  */
 public final class Stay {
-  /** A moment by both clocks. Only the time of day continues while a machine is suspended. */
-  private record Moment(long nanos, long millis) {
-    static Moment now() {
-      return new Moment(System.nanoTime(), System.currentTimeMillis());
+  /** The clocks of the machine, in milliseconds. */
+  interface Clocks {
+    /** Stops while the machine is suspended. */
+    default long monotonic() {
+      return System.nanoTime() / 1_000_000;
     }
 
-    long millisSince(Moment earlier) {
-      return Math.max((nanos - earlier.nanos) / 1_000_000, millis - earlier.millis);
+    /** Continues during a suspension, but can be set. */
+    default long timeOfDay() {
+      return System.currentTimeMillis();
+    }
+
+    /** Continues during a suspension, but is slow to read. Empty if the system does not tell it. */
+    default OptionalLong uptime() {
+      try (InputStream in = new FileInputStream("/proc/uptime")) {
+        String seconds = new String(in.readNBytes(64), US_ASCII).split(" ", 2)[0];
+        return OptionalLong.of((long) (1000 * Double.parseDouble(seconds)));
+      } catch (IOException | NumberFormatException unknown) {
+        return OptionalLong.empty();
+      }
     }
   }
+
+  private record Moment(long monotonic, long timeOfDay, OptionalLong uptime) {}
 
   private static final String OVER =
       "TRYAGAIN this server was paused or cut off; the command had no effect";
 
   private final long leaseMillis;
+  private final Clocks clocks;
   private final Set<Integer> lostGroups = ConcurrentHashMap.newKeySet();
 
   /** Null while no other server can take over, so that a pause does no harm. */
@@ -39,6 +59,11 @@ public final class Stay {
 
   /** Begins a stay that no pause ends before the first call of {@link #renew}. */
   public Stay(Duration lease) {
+    this(lease, new Clocks() {});
+  }
+
+  Stay(Duration lease, Clocks clocks) {
+    this.clocks = clocks;
     this.leaseMillis = lease.toMillis();
   }
 
@@ -48,7 +73,7 @@ public final class Stay {
    * @param hasRivals whether other servers can continue without this one
    */
   public void renew(boolean hasRivals) {
-    Moment now = Moment.now();
+    Moment now = new Moment(clocks.monotonic(), clocks.timeOfDay(), clocks.uptime());
     if (!isOver()) {
       renewed = hasRivals ? now : null;
     }
@@ -60,10 +85,21 @@ public final class Stay {
 
   public boolean isOver() {
     Moment last = renewed;
-    if (last != null && Moment.now().millisSince(last) > leaseMillis) {
+    if (last != null
+        && (clocks.monotonic() - last.monotonic > leaseMillis || wasSuspendedSince(last))) {
       isOver = true;
     }
     return isOver;
+  }
+
+  private boolean wasSuspendedSince(Moment last) {
+    if (clocks.timeOfDay() - last.timeOfDay <= leaseMillis) {
+      return false;
+    }
+    OptionalLong uptime = clocks.uptime();
+    return uptime.isEmpty()
+        || last.uptime.isEmpty()
+        || uptime.getAsLong() - last.uptime.getAsLong() > leaseMillis;
   }
 
   /** Whether the stay lasts, and the server is not cut off. */
@@ -79,11 +115,6 @@ public final class Stay {
   /** Returns the ids of the groups that take no further commands of this stay. */
   public Set<Integer> lostGroups() {
     return Set.copyOf(lostGroups);
-  }
-
-  /** Returns the options with which the library drops a proposal as soon as it would be refused. */
-  public ProposeOptions options(int id) {
-    return ProposeOptions.DEFAULT.withCondition(() -> !lostGroups.contains(id) && !isOver());
   }
 
   /** Returns the error for a command that must not be proposed to a group; otherwise null. */

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.server.groups.DatabaseReader;
 import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.Patience;
 import io.github.skywalker.examples.journey.server.groups.ReadSource;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
@@ -48,9 +49,9 @@ final class ReplicaReads implements ReadSource {
       }
       return hasEnded
           ? completedFuture(Optional.empty())
-          : cluster
-              .node()
-              .readBarrier(replica.id(), ReadConsistency.LINEARIZABLE)
+          : Patience.read(
+                  () -> cluster.node().readBarrier(replica.id(), ReadConsistency.LINEARIZABLE),
+                  () -> refusal() == null)
               .handle((instance, failure) -> failure == null ? Optional.empty() : errorOf(failure));
     }
 

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.Patience;
 import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.CommandReport;
@@ -49,6 +50,7 @@ final class RoutedBatcher {
   private final int id;
   private final EventExecutor loop;
   private final Stay stay;
+  private final Patience patience;
   private final boolean isClusterMode;
   private final BatchTrigger trigger;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -69,6 +71,7 @@ final class RoutedBatcher {
     this.id = id;
     this.loop = loop;
     this.stay = stay;
+    this.patience = new Patience(cluster.node(), id, loop, stay);
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
@@ -138,6 +141,7 @@ final class RoutedBatcher {
       seal();
     }
     if (refusal != null) {
+      patience.giveUp();
       List<Waiting> refused = List.copyOf(waiting);
       waiting.clear();
       waitingBytes = 0;
@@ -154,13 +158,7 @@ final class RoutedBatcher {
       int bytes = value.length;
       undecidedBytes += bytes;
       List<List<Receiver>> parts = batch.stream().map(Waiting::receivers).toList();
-      cluster
-          .node()
-          .propose(
-              id,
-              value,
-              stay.options(id),
-              result -> loop.execute(() -> decided(parts, bytes, result)));
+      patience.propose(value, result -> decided(parts, bytes, result));
     }
   }
 

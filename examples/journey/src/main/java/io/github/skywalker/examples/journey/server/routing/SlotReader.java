@@ -16,6 +16,7 @@ import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
 import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.Patience;
 import io.github.skywalker.examples.journey.server.groups.ReadSource;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
@@ -35,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +89,31 @@ final class SlotReader implements ReadSource {
       }
       isRunning = true;
       var unused =
-          cluster
-              .node()
-              .query(
-                  id,
-                  RoutedReads.encode(Lists.transform(batch, Series::reads)),
-                  ReadConsistency.LINEARIZABLE)
+          query(RoutedReads.encode(Lists.transform(batch, Series::reads)))
               .whenCompleteAsync((answer, failure) -> ended(batch, answer, failure), loop);
+    }
+
+    /** Repeats a late question only once, when the group answers again: it may be the slow one. */
+    private CompletableFuture<byte[]> query(byte[] question) {
+      Supplier<CompletableFuture<byte[]>> attempt =
+          () -> cluster.node().query(id, question, ReadConsistency.LINEARIZABLE);
+      BooleanSupplier hasMajority = () -> cluster.refusal(id) == null;
+      return attempt
+          .get()
+          .exceptionallyCompose(
+              failure ->
+                  Patience.isTimeout(failure) && hasMajority.getAsBoolean()
+                      ? Patience.read(
+                              () ->
+                                  cluster
+                                      .node()
+                                      .query(
+                                          id,
+                                          RoutedReads.encode(List.of()),
+                                          ReadConsistency.LINEARIZABLE),
+                              hasMajority)
+                          .thenCompose(empty -> attempt.get())
+                      : CompletableFuture.failedFuture(failure));
     }
 
     private void ended(List<Series> batch, byte @Nullable [] encoded, @Nullable Throwable failure) {

@@ -96,6 +96,9 @@ final class SlotRouter implements CommandSink {
     private int runningWithKeys;
     private boolean hasReturned;
 
+    /** The time behind an earlier command of the connection does not count for a deadline. */
+    private long answeredNanos = System.nanoTime();
+
     Lane(long connection) {
       this.connection = connection;
     }
@@ -122,6 +125,9 @@ final class SlotRouter implements CommandSink {
         hasReturned = true;
         postpone(ended);
       } else {
+        if (!waiting.isEmpty()) {
+          answeredNanos = System.nanoTime();
+        }
         ended.receiver.accept(outcome);
       }
       running--;
@@ -147,7 +153,10 @@ final class SlotRouter implements CommandSink {
     }
 
     private boolean start(Pending next) {
-      if (next.deadline.isPresent() && System.nanoTime() - next.deadline.getAsLong() > 0) {
+      if (next.deadline.isPresent()
+          && System.nanoTime() - next.deadline.getAsLong() > 0
+          && running == 0
+          && System.nanoTime() - answeredNanos > PATIENCE_NANOS) {
         return refuse(next, NOT_SERVED);
       }
       boolean needsNoScope =

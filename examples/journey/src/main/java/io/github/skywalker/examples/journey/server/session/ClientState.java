@@ -180,6 +180,18 @@ public final class ClientState {
     channel.eventLoop().execute(channel::close);
   }
 
+  /** Like {@link #close}, except for a subscriber without a running write. Thread: any. */
+  void closeUnlessListening() {
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
+              if (!isSubscribed() || isBlocked || connection.isWriting()) {
+                var unused = channel.close();
+              }
+            });
+  }
+
   public boolean isOnSentinelPort() {
     return isOnSentinelPort;
   }
