@@ -144,6 +144,13 @@ final class Call {
     }
   }
 
+  /** Like {@link #require}, for a {@linkplain CommandException#limit limit}. */
+  void requireWithinLimit(boolean condition, String error) {
+    if (!condition) {
+      throw CommandException.limit(error);
+    }
+  }
+
   void syntax(boolean isValid) {
     if (!isValid) {
       throw CommandException.syntax();

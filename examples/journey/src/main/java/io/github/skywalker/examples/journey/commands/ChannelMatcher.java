@@ -30,7 +30,7 @@ final class ChannelMatcher {
     work.accept(more);
     steps += more;
     if (steps > MAX_STEPS) {
-      throw new CommandException(
+      throw CommandException.limit(
           "ERR comparing the channels with the patterns takes too long; use fewer or shorter ones");
     }
   }

@@ -30,6 +30,9 @@ public final class CommandRunner {
 
   private boolean isClusterMode;
 
+  /** The error of the limit that a command of the open script or transaction has reached. */
+  private @Nullable String reachedLimit;
+
   public CommandRunner(Keyspace keys) {
     this.keys = keys;
     this.scripts = new ScriptCommands(keys);
@@ -82,6 +85,18 @@ public final class CommandRunner {
     return random;
   }
 
+  /** Returns the error for which the open script or transaction must be undone; otherwise null. */
+  public @Nullable String reachedLimit() {
+    return reachedLimit;
+  }
+
+  /** Undoes the open script or transaction. */
+  public void undo() {
+    reachedLimit = null;
+    keys.savepoint().undo();
+    scripts.forgetCompiled();
+  }
+
   /** Executes a command, and appends its reply, which may be an error. */
   public void run(CommandSpec command, byte[][] words, boolean resp3, Replies out) {
     run(new Call(this, command, words, out, false), resp3);
@@ -106,8 +121,14 @@ public final class CommandRunner {
             .readKeys(call.command.keys(call.words))
             .forEach(keys.events()::reportIfMissing);
       }
+      if (!call.command.isReadOnly()) {
+        keys.savepoint().beforeWrite();
+      }
       call.command.run(call);
     } catch (CommandException error) {
+      if (error.isLimit() && keys.savepoint().isOpen()) {
+        reachedLimit = error.text();
+      }
       keys.countWork(call.out.unfinishedBytes() / Keyspace.BYTES_PER_STEP);
       call.out.begin(resp3);
       call.out.error(error.text());

@@ -70,7 +70,7 @@ public final class CommandSpec {
   }
 
   boolean existsIn(MachineVersion version) {
-    return version.compareTo(since) >= 0;
+    return version.isAtLeast(since);
   }
 
   /** Declares that the command reads its {@link #keys} from an index on, for the event keymiss. */

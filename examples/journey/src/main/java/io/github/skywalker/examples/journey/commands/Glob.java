@@ -42,7 +42,7 @@ public final class Glob {
   static boolean matchesOrFails(byte[] pattern, byte[] text, LongConsumer work) {
     Result result = match(pattern, text, work);
     if (result == Result.GIVEN_UP) {
-      throw new CommandException(TOO_COMPLEX);
+      throw CommandException.limit(TOO_COMPLEX);
     }
     return result == Result.MATCH;
   }

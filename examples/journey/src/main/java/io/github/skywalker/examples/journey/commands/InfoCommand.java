@@ -29,7 +29,7 @@ final class InfoCommand {
 
   private static void answer(Call call) {
     List<String> wanted = IntStream.range(1, call.size()).mapToObj(call::option).toList();
-    call.require(
+    call.requireWithinLimit(
         Collections.disjoint(wanted, LOCAL_SECTIONS),
         "ERR this section of INFO differs between the servers; ask for it outside the script");
     boolean isAll = wanted.isEmpty() || !Collections.disjoint(wanted, ALL_SECTIONS);

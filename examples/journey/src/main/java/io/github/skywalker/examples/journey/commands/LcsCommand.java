@@ -49,7 +49,7 @@ final class LcsCommand {
     StringValue other = StringCommands.orEmpty(call, 2);
     long cells = (long) one.size() * other.size();
 
-    call.require(
+    call.requireWithinLimit(
         cells <= MAX_CELLS,
         "ERR the product of the lengths of the strings exceeds the limit of " + MAX_CELLS);
     call.keys.countWork(cells / 8);

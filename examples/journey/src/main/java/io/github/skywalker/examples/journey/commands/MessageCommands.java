@@ -38,7 +38,7 @@ final class MessageCommands {
       return;
     }
     long receivers = receivers(keys, call.words[1], sharded);
-    keys.listener().published(call.words[1], call.words[2], sharded, keys.now());
+    keys.publish(call.words[1], call.words[2], sharded);
     call.out.integer(receivers);
   }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -130,7 +131,7 @@ public final class Replies {
     return blocked == null ? null : blocked.get(reply);
   }
 
-  /** Adds an empty reply for a command of a transaction that the limit of the data has refused. */
+  /** Adds an empty reply for a command of a transaction that has no effect. */
   public void discard() {
     markDiscarded();
     finish();
@@ -146,7 +147,7 @@ public final class Replies {
     return blocked != null || discarded != null;
   }
 
-  /** Like {@link #discard()}. A reply that is not empty marks a full disk as the cause. */
+  /** Like {@link #discard()}. The error "OOM" marks a full disk as the cause. */
   public void discard(boolean isDiskFull) {
     if (isDiskFull) {
       begin(false);
@@ -155,9 +156,27 @@ public final class Replies {
     discard();
   }
 
-  /** Returns the error for which a command was discarded. */
+  /** Replaces the replies of a transaction, from its first one on, with the error of a limit. */
+  public void discardFrom(int first, String cause) {
+    int end = count;
+    count = first;
+    if (blocked != null) {
+      blocked.keySet().removeIf(reply -> reply >= first);
+    }
+    begin(false);
+    error(cause);
+    while (count < end) {
+      discard();
+    }
+  }
+
+  /** Returns the error for which the transaction with this first reply was discarded. */
   public String causeOfDiscard(int reply) {
-    return ends[reply] > start(reply) ? CommandRunner.DISK_FULL : CommandRunner.FULL;
+    if (ends[reply] == start(reply)) {
+      return CommandRunner.FULL;
+    }
+    String cause = Bytes.text(bytes.read(start(reply) + 1, ends[reply] - 2));
+    return cause.equals("OOM") ? CommandRunner.DISK_FULL : cause;
   }
 
   public boolean isDiscarded(int reply) {
@@ -331,9 +350,11 @@ public final class Replies {
   /** Throws the error reply if this many further bytes would exceed the limit. */
   public void checkLimit(long more) {
     if (!fits(more)) {
-      throw new CommandException(
+      throw CommandException.limit(
           "ERR the reply exceeds the limit of "
-              + DataLimits.REPLY_BYTES
+              + (keys == null || keys.isReading()
+                  ? DataLimits.REPLY_BYTES
+                  : ScriptMemory.replyBytes(keys.scriptBytes()))
               + " bytes, which concurrent commands share; ask for less at once");
     }
     if (keys != null) {

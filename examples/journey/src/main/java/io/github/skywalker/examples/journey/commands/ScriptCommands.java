@@ -11,7 +11,9 @@ import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MachineVersion;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.examples.journey.script.Script;
+import io.github.skywalker.examples.journey.script.Steps;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -61,6 +63,11 @@ final class ScriptCommands {
     }
   }
 
+  /** Empties the cache, because an undo may have removed sources. */
+  void forgetCompiled() {
+    compiled.invalidateAll();
+  }
+
   static void define(DataCommands table) {
     for (String name : List.of("eval", "evalsha", "eval_ro", "evalsha_ro")) {
       table
@@ -80,7 +87,7 @@ final class ScriptCommands {
         count <= call.size() - 3, "ERR Number of keys can't be greater than number of args");
     call.require(count >= 0, "ERR Number of keys can't be negative");
     String sha = hasSha ? call.option(1) : load(call.words[1]);
-    call.require(
+    call.requireWithinLimit(
         !exhausted.contains(sha),
         "ERR the script was not run, because it has just exceeded a limit");
     Script script = find(sha);
@@ -92,13 +99,24 @@ final class ScriptCommands {
       call.runner.requireRoom(call, !isReadOnly && !script.allowsOom());
       call.runner.setShortage(null);
     }
+    boolean ownsSavepoint = keys.savepoint().open();
     try {
       call.out.encoded(
           script.run(
               host, call.command.keys(call.words), call.from(3 + (int) count), call.out.isResp3()));
+      if (ownsSavepoint) {
+        keys.savepoint().commit();
+      }
     } catch (CommandException error) {
-      if (Script.isLimit(error)) {
+      if (Script.isExhausted(error)) {
         exhausted.add(sha);
+      }
+      if (ownsSavepoint && error.isLimit()) {
+        call.runner.undo();
+        throw CommandException.limit(
+            error.text() + (error.text().endsWith(".") ? "" : ".") + " The script had no effect.");
+      } else if (ownsSavepoint) {
+        keys.savepoint().commit();
       }
       throw error;
     } finally {
@@ -178,8 +196,18 @@ final class ScriptCommands {
           call.runner,
           isReadOnly,
           call.keys.limits() == DataLimits.FORMAT_2
-              ? Script.MAX_BYTES
-              : Longs.constrainToRange(call.out.room(), Script.MAX_BYTES / 8, Script.MAX_BYTES));
+              ? ScriptMemory.LEAST_BYTES
+              : memoryLeft(call.keys.scriptBytes(), call.out.room()));
+    }
+
+    private static long memoryLeft(long limit, long roomForReply) {
+      long earlierReplies = ScriptMemory.replyBytes(limit) - roomForReply;
+      return Longs.constrainToRange(limit - earlierReplies, limit / 8, limit);
+    }
+
+    @Override
+    public @Nullable String reachedLimit() {
+      return runner.reachedLimit();
     }
 
     @Override
@@ -189,14 +217,14 @@ final class ScriptCommands {
 
     @Override
     public void uses(long bytes) {
-      runner.keys.workspace().use(bytes);
+      runner.keys.workspace().useInInstance(bytes);
     }
 
     @Override
     public ByteChunks execute(byte[][] words, boolean resp3, long freeBytes) {
       Replies out = new Replies();
       if (runner.keys.limits() != DataLimits.FORMAT_2) {
-        out.allow(freeBytes);
+        out.allow(Math.min(freeBytes, ScriptMemory.replyBytes(maxBytes)));
       }
       CommandSpec command = DataCommands.find(words[0]);
       String refusal = refusal(command, words);
@@ -232,7 +260,10 @@ final class ScriptCommands {
 
     @Override
     public long work() {
-      return runner.keys.work();
+      Keyspace keys = runner.keys;
+      return keys.machineVersion().isAtLeast(MachineVersion.V3)
+          ? Steps.WORK * keys.work() + keys.elementSteps()
+          : keys.work();
     }
 
     @Override

@@ -7,8 +7,24 @@ public final class CommandException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
+  private final boolean isLimit;
+
   public CommandException(String message) {
+    this(message, false);
+  }
+
+  private CommandException(String message, boolean isLimit) {
     super(message, null, false, false);
+    this.isLimit = isLimit;
+  }
+
+  /** Returns the error for a limit that Redis does not have. It undoes a script or transaction. */
+  public static CommandException limit(String message) {
+    return new CommandException(message, true);
+  }
+
+  public boolean isLimit() {
+    return isLimit;
   }
 
   /** Returns the error for an unknown or misplaced option. */

@@ -89,7 +89,7 @@ public enum DataLimits {
   /** Throws the error reply if a key may not have this number of elements. */
   void checkElements(byte[] key, long elements) {
     if (this == FORMAT_2 && key.length * elements > FORMAT_2_COLLECTION_BYTES) {
-      throw new CommandException(
+      throw CommandException.limit(
           "ERR a key of "
               + key.length
               + " bytes can have at most "
@@ -97,7 +97,7 @@ public enum DataLimits {
               + " elements; use a shorter key");
     }
     if (elements > ELEMENTS) {
-      throw new CommandException("ERR a collection can have at most " + ELEMENTS + " elements");
+      throw CommandException.limit("ERR a collection can have at most " + ELEMENTS + " elements");
     }
   }
 
@@ -115,14 +115,14 @@ public enum DataLimits {
    */
   public static void checkCount(long count, int limit, String advice) {
     if (count > limit) {
-      throw new CommandException("ERR one command can process at most " + limit + " " + advice);
+      throw CommandException.limit("ERR one command can process at most " + limit + " " + advice);
     }
   }
 
   /** Throws the error reply if a key or value is longer than its limit. */
   public static void check(String noun, long bytes, long limit) {
     if (bytes > limit) {
-      throw new CommandException(
+      throw CommandException.limit(
           "ERR the " + noun + " has " + bytes + " bytes; at most " + limit + " are allowed");
     }
   }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The numbered databases of a group: their spaces, sizes and settings, and the selected one.
@@ -135,6 +136,35 @@ final class Databases {
       storedSizes = sizes;
       records.put(Layout.start(Layout.SIZES), sizes);
     }
+  }
+
+  /** The state apart from the keys that commands change. The spaces are in database order. */
+  record Saved(
+      List<Space.Saved> spaces,
+      Settings settings,
+      boolean isConverting,
+      @Nullable SlotState slots) {}
+
+  Saved save() {
+    List<Space.Saved> all = new ArrayList<>(byDatabase.length);
+    for (Space space : byDatabase) {
+      all.add(space.save());
+    }
+    return new Saved(all, settings, state.isConverting, state.slots);
+  }
+
+  void restore(Saved saved) {
+    for (int i = 0; i < byDatabase.length; i++) {
+      Space.Saved old = saved.spaces().get(i);
+      byDatabase[i] = old.space();
+      byDatabase[i].swapVersion = old.swapVersion();
+      countNone(old.space());
+      add(old.space(), old.keys(), old.expiringKeys(), old.bytes());
+    }
+    selected = byDatabase[database];
+    settings = saved.settings();
+    state.isConverting = saved.isConverting();
+    state.slots = saved.slots();
   }
 
   void select(int number) {

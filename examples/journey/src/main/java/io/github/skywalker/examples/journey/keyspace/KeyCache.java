@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that are in memory. Changed keys stay until they are written back to the records. */
@@ -83,6 +84,7 @@ final class KeyCache {
     KeyEntry entry = entries.get(new Name(databases.selected.number, key));
     if (entry != null) {
       entry.isUsed = true;
+      entry.foundIn = (int) state.version;
       return entry;
     }
     return keys == state.keys && !state.isConverting ? null : load(key);
@@ -111,6 +113,7 @@ final class KeyCache {
 
   private KeyEntry add(Space space, KeyEntry entry) {
     entry.space = (byte) space.number;
+    entry.foundIn = (int) state.version;
     entries.put(new Name(space.number, entry.key), entry);
     keys += entry.isCounted() ? 1 : 0;
     weigh(entry);
@@ -190,13 +193,26 @@ final class KeyCache {
   /** Writes all changes, and removes the keys of a space from the cache. */
   void forgetAll(Space space) {
     writeBack();
+    forgetIf(entry -> entry.space == space.number);
+  }
+
+  private void forgetIf(Predicate<KeyEntry> condition) {
     for (Iterator<KeyEntry> all = entries.values().iterator(); all.hasNext(); ) {
       KeyEntry entry = all.next();
-      if (entry.space == space.number) {
+      if (condition.test(entry)) {
         all.remove();
         subtract(entry);
       }
     }
+  }
+
+  /**
+   * Removes the keys that the present proposal may have changed, and discards unwritten changes.
+   */
+  void forgetChanged() {
+    dirty.clear();
+    dirtyBytes = 0;
+    forgetIf(entry -> entry.foundIn == (int) state.version);
   }
 
   /** Removes all keys from the cache, and discards their unwritten changes. */

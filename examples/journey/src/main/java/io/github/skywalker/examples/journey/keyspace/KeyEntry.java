@@ -59,6 +59,9 @@ final class KeyEntry {
   /** Whether a command has used the key since the last eviction. */
   boolean isUsed = true;
 
+  /** The low bits of the number of the last proposal that has loaded or found this entry. */
+  int foundIn;
+
   /** The size with which the cache has counted this entry. */
   int countedBytes;
 

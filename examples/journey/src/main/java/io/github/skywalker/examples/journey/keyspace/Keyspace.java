@@ -36,6 +36,7 @@ public final class Keyspace {
 
   private final Workspace workspace;
   private final StoredScripts scripts;
+  private final Savepoint savepoint;
   private final SubscriberTable subscribers;
   private final WaitingMoves moves;
 
@@ -47,13 +48,17 @@ public final class Keyspace {
   private long cacheBytes;
   private long now;
   private MachineVersion machineVersion = MachineVersion.V0;
+  private long scriptBytes = ScriptMemory.LEAST_BYTES;
   private long work;
 
   boolean isReading;
   boolean needsLog;
 
   /** Opens the keys of a group, with a cache of about the given size. */
-  public Keyspace(Records records, Workspace workspace, int group, int groups, long cacheBytes) {
+  public Keyspace(
+      Records.Stored stored, Workspace workspace, int group, int groups, long cacheBytes) {
+    UndoableRecords records = new UndoableRecords(stored);
+    this.savepoint = new Savepoint(this, records, new Spool(stored, Layout.HELD_MESSAGES));
     this.workspace = workspace;
     this.scripts = new StoredScripts(records);
     this.records = records;
@@ -127,7 +132,22 @@ public final class Keyspace {
   }
 
   public void executeIn(MachineVersion version) {
-    machineVersion = version;
+    machineVersion = state.notes.containsKey(ScriptMemory.LIMIT_NOTE) ? MachineVersion.V3 : version;
+    scriptBytes = ScriptMemory.read(state.notes, ScriptMemory.LIMIT_NOTE);
+  }
+
+  /** Returns the limit of {@link ScriptMemory} for the present proposal. */
+  public long scriptBytes() {
+    return scriptBytes;
+  }
+
+  public Savepoint savepoint() {
+    return savepoint;
+  }
+
+  /** Publishes a message. In a script or transaction, that happens at its end. */
+  public void publish(byte[] channel, byte[] message, boolean sharded) {
+    savepoint.publish(channel, message, sharded);
   }
 
   public Workspace workspace() {
@@ -267,6 +287,13 @@ public final class Keyspace {
   /** Returns the steps that were counted so far. */
   public long work() {
     return work;
+  }
+
+  /**
+   * Returns the steps for the changed elements so far. They count since {@link MachineVersion#V3}.
+   */
+  public long elementSteps() {
+    return parts.elementSteps;
   }
 
   /** The time of the present command, in milliseconds since 1970. */
@@ -506,7 +533,7 @@ public final class Keyspace {
     expire(entry, expiry);
     endChange(entry);
     if (hasExpired) {
-      listener.expired();
+      savepoint.countExpiredKey();
       events.report(EventClass.EXPIRED, "expired", entry.key);
     }
     if (isNew) {

@@ -26,6 +26,12 @@ public final class Layout {
    */
   static final byte ELEMENT = 'e';
 
+  /** Temporary: a chunk of the {@link Spool} of the {@link UndoableRecords}. */
+  static final byte CHANGED_KEYS = 'f';
+
+  /** Temporary: a chunk of the {@link Spool} of the {@link Savepoint}. */
+  static final byte HELD_MESSAGES = 'g';
+
   /** A {@link KeyEntry}. Its {@link #position} and its key follow. */
   static final byte ENTRY = 'k';
 

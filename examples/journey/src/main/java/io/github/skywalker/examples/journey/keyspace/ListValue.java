@@ -13,6 +13,10 @@ public final class ListValue extends Container {
   static final long FIRST_POSITION = 1L << 62;
 
   private static final int ELEMENT_OVERHEAD = 32;
+
+  /** The steps of a script for adding or removing an element. */
+  private static final int CHANGE_STEPS = 25;
+
   private static final int INLINE_BYTES = 512;
   private static final int NUMBER_OFFSET = 1 + Integer.BYTES;
 
@@ -106,6 +110,7 @@ public final class ListValue extends Container {
   }
 
   private byte[] entryOf(byte[] element) {
+    parts.elementSteps += CHANGE_STEPS;
     grow((long) ELEMENT_OVERHEAD + element.length);
     if (element.length <= INLINE_BYTES) {
       return Layout.named((byte) 0, element);
@@ -120,6 +125,7 @@ public final class ListValue extends Container {
   }
 
   private void release(byte[] entry) {
+    parts.elementSteps += CHANGE_STEPS;
     grow((long) -ELEMENT_OVERHEAD - lengthOf(entry));
     if (entry[0] != 0) {
       parts.delete(valueKey(entry));

@@ -13,9 +13,19 @@ public enum MachineVersion {
   V1,
 
   /** The group emits its events. */
-  V2;
+  V2,
 
-  public static final MachineVersion NEWEST = V2;
+  /**
+   * Scripts may be larger. A script or transaction that reaches a limit is undone. A group enters
+   * this version with its first {@link ScriptMemory#LIMIT_NOTE}, and not through the library. So it
+   * waits for the finalization, and static groups reach it without a feed.
+   */
+  V3;
+
+  public static final MachineVersion NEWEST = V3;
+
+  /** The version that a server with {@code --join} reports to the library. */
+  public static final MachineVersion NEWEST_MANAGED = V2;
 
   /**
    * The version of a server with {@code --members}, which has no feed. So a group that is being
@@ -27,6 +37,10 @@ public enum MachineVersion {
 
   public static MachineVersion of(int number) {
     return ALL[number];
+  }
+
+  public boolean isAtLeast(MachineVersion other) {
+    return compareTo(other) >= 0;
   }
 
   @SuppressWarnings("EnumOrdinal") // see the comment of the class

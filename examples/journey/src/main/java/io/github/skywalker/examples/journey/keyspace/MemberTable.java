@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberTable extends Container {
   private static final int MEMBER_OVERHEAD = 128;
+
+  /** The steps of a script for a change of a member; twice as many in a sorted set. */
+  private static final int CHANGE_STEPS = 100;
+
   private static final int NAME_BYTES = ScoreOrder.NAME_BYTES;
   private static final int VALUE_BYTES = 512;
 
@@ -216,7 +220,12 @@ public final class MemberTable extends Container {
     remove(ranked == null ? item : inserted(indexOfPosition(item.position)), rank);
   }
 
+  private void countChange() {
+    parts.elementSteps += ranked == null ? CHANGE_STEPS : 2 * CHANGE_STEPS;
+  }
+
   private void remove(Item item, int rankByScore) {
+    countChange();
     if (ranked != null) {
       ranked.tree.remove(rankByScore);
     }
@@ -249,6 +258,7 @@ public final class MemberTable extends Container {
 
   /** Stores a long value or a score, and returns the entry of the member. */
   private byte[] storeValue(long position, byte[] name, byte[] shortName, byte[] value) {
+    countChange();
     if (ranked != null) {
       ranked.add(Double.longBitsToDouble(Bytes.getLong(value, 0)), name, position);
     } else if (value.length > VALUE_BYTES) {

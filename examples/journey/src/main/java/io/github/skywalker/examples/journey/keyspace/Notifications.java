@@ -54,7 +54,7 @@ public final class Notifications {
   private void publish(EventClass kind, String prefix, byte[] subject, byte[] message) {
     if (keys.settings().reports(kind)) {
       byte[] channel = Bytes.of(prefix + keys.database() + "__:" + Bytes.text(subject));
-      keys.listener().published(channel, message, false, keys.now());
+      keys.publish(channel, message, false);
     }
   }
 }

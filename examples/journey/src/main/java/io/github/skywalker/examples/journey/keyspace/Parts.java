@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * after a change.
  */
 final class Parts {
+  /** The ids that groups reserve for arriving containers begin here, far above their own. */
+  static final long RESERVED_IDS = 1L << 62;
+
   private static final int ENTRY_OVERHEAD = 160;
 
   /** Longer values are not cached. */
@@ -73,7 +76,7 @@ final class Parts {
   private final Map<Key, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The pages with unwritten changes, for the id of each container. All are in the cache. */
-  private final Map<Long, Map<Key, Page>> dirty = new HashMap<>();
+  private Map<Long, Map<Key, Page>> dirty = new HashMap<>();
 
   /** The containers without a key that have got an id during the present command. */
   private final List<Container> created = new ArrayList<>();
@@ -81,6 +84,18 @@ final class Parts {
   private long bytes;
   private long dirtyBytes;
   private long lastId;
+
+  /** The first id after the {@link Savepoint}; 0 without one. */
+  private long firstNewId;
+
+  /**
+   * The older containers that are deleted. Their parts stay until the commit, so that an undo
+   * copies none.
+   */
+  private final List<Long> deleted = new ArrayList<>();
+
+  /** See {@link Keyspace#elementSteps}. */
+  long elementSteps;
 
   Parts(Records records, LongSupplier capacity) {
     this.records = records;
@@ -177,7 +192,29 @@ final class Parts {
   void deleteAll(long id, long containerBytes) {
     records.beforeReading(Ints.saturatedCast(containerBytes)); // A deletion reads the first parts.
     var unused = takeAllDirty(id);
-    records.deleteRange(start(id), start(id + 1));
+    if (firstNewId != 0 && (id < firstNewId || id >= RESERVED_IDS)) {
+      deleted.add(id);
+    } else {
+      records.deleteRange(start(id), start(id + 1));
+    }
+  }
+
+  void beginUndoable() {
+    writePages();
+    firstNewId = lastId + 1;
+  }
+
+  void commit() {
+    deleted.forEach(id -> records.deleteRange(start(id), start(id + 1)));
+    deleted.clear();
+    firstNewId = 0;
+  }
+
+  /** Drops all changes that the records do not have. */
+  void undo() {
+    forgetAll();
+    deleted.clear();
+    firstNewId = 0;
   }
 
   /** Returns the lowest key of the parts of a container. */
@@ -194,21 +231,29 @@ final class Parts {
   /** Deletes the parts of all containers. */
   void clear() {
     records.beforeReading(DataLimits.VALUE_BYTES);
+    forgetAll();
+    records.deleteRange(Layout.start(Layout.PART), Layout.end(Layout.PART));
+  }
+
+  private void forgetAll() {
     cache.clear();
     dirty.clear();
     bytes = 0;
     dirtyBytes = 0;
-    records.deleteRange(Layout.start(Layout.PART), Layout.end(Layout.PART));
   }
 
   long dirtyBytes() {
     return dirtyBytes;
   }
 
-  void writeBack() {
+  private void writePages() {
     dirty.values().forEach(own -> own.forEach(this::write));
-    dirty.clear();
+    dirty = new HashMap<>(); // A map that was large once stays slow to visit.
     dirtyBytes = 0;
+  }
+
+  void writeBack() {
+    writePages();
     if (lastId > 0) {
       records.put(Layout.start(Layout.LAST_ID), Longs.toByteArray(lastId));
     }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.RocksSnapshot;
 import io.github.skywalker.machine.rocksdb.Row;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,6 +64,12 @@ public interface Records {
           action.accept(row);
           return true;
         });
+  }
+
+  /** All records of a database. */
+  interface Stored extends Records {
+    /** Captures the present records. It writes all changes first. The caller closes the result. */
+    RocksSnapshot snapshot();
   }
 
   /** Receives the changes of records. */

@@ -1,7 +1,12 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Longs;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest versions of removed keys, so that WATCH notices a key that was created and removed
@@ -15,6 +20,9 @@ final class Removals {
   private long[] versions = {};
 
   private final BitSet dirty = new BitSet();
+
+  /** The versions that the changed buckets had at the {@link Savepoint}; null without one. */
+  private @Nullable Map<Integer, Long> saved;
 
   Removals(Records records) {
     records.forEach(
@@ -32,9 +40,30 @@ final class Removals {
     long version = Math.max(removed.version, space.swapVersion);
     if (version > versionOf(space.number, removed.key)) {
       int bucket = bucketOf(space.number, removed.key);
+      if (saved != null) {
+        saved.putIfAbsent(bucket, versionOf(space.number, removed.key));
+      }
       set(bucket, version);
       dirty.set(bucket);
     }
+  }
+
+  void beginUndoable() {
+    saved = new HashMap<>();
+  }
+
+  void commit() {
+    saved = null;
+  }
+
+  void undo() {
+    requireNonNull(saved)
+        .forEach(
+            (bucket, version) -> {
+              set(bucket, version);
+              dirty.set(bucket, version != 0); // An unused bucket has no record.
+            });
+    saved = null;
   }
 
   void writeTo(Records records) {

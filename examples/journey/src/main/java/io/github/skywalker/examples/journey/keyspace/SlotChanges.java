@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotChanges {
 
-  /** The ids that groups reserve for arriving containers begin here, far above their own. */
-  private static final long RESERVED_IDS = 1L << 62;
-
   private final Keyspace keys;
   private final GroupMetadata state;
 
@@ -230,7 +227,7 @@ public final class SlotChanges {
             attempt.last(),
             attempt.source(),
             SlotMove.Phase.COPYING,
-            RESERVED_IDS + (next.version << Integer.SIZE)));
+            Parts.RESERVED_IDS + (next.version << Integer.SIZE)));
   }
 
   /** Deletes some keys of a failed attempt. Returns whether none is left. */

@@ -31,6 +31,13 @@ final class Space {
     this.records = number == 0 ? all : prefixed(number, all);
   }
 
+  /** The numbers of a space that commands change. */
+  record Saved(Space space, long keys, long expiringKeys, long bytes, long swapVersion) {}
+
+  Saved save() {
+    return new Saved(this, keys, expiringKeys, bytes, swapVersion);
+  }
+
   /** Returns the records of a space other than 0. */
   static PrefixedRecords prefixed(int number, Records all) {
     return new PrefixedRecords(all, new byte[] {Layout.SPACE, (byte) number});

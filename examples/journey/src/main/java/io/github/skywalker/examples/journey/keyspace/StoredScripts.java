@@ -35,8 +35,12 @@ public final class StoredScripts {
     known.put(sha, true);
   }
 
-  public void clear() {
+  void forgetKnown() {
     known.invalidateAll();
+  }
+
+  public void clear() {
+    forgetKnown();
     records.deleteRange(Layout.start(Layout.SCRIPT), Layout.end(Layout.SCRIPT));
   }
 }

@@ -11,6 +11,11 @@ public final class Workspace {
   /** The memory that a read or an instance may use without a permit. */
   private static final int FREE_BYTES = 1 << 20;
 
+  /** Only one instance of the process at a time may use more. It takes its other permit first. */
+  private static final long SHARED_BYTES = 2 * ScriptMemory.LEAST_BYTES;
+
+  private static final Semaphore LARGEST = new Semaphore(1, true);
+
   /** Ends a read that would have to wait, on a thread that must not. The read has no effect. */
   public static final class MustWait extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -23,6 +28,7 @@ public final class Workspace {
   private final Semaphore permits;
   private boolean mayWait = true;
   private boolean hasPermit;
+  private boolean isLargest;
 
   public Workspace(Semaphore permits) {
     this.permits = permits;
@@ -52,8 +58,21 @@ public final class Workspace {
     }
   }
 
+  /** Like {@link #use}, for amounts that grow with the {@link ScriptMemory}. */
+  public void useInInstance(long bytes) {
+    use(bytes);
+    if (bytes > SHARED_BYTES && !isLargest) {
+      LARGEST.acquireUninterruptibly();
+      isLargest = true;
+    }
+  }
+
   /** Ends a read or an instance. If the result is true, the caller must release a permit. */
   public boolean end() {
+    if (isLargest) {
+      isLargest = false;
+      LARGEST.release();
+    }
     boolean had = hasPermit;
     hasPermit = false;
     return had;

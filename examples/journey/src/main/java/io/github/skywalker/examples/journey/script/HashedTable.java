@@ -44,7 +44,8 @@ final class HashedTable extends Table {
   /** The length is 0 or a power of two. */
   private @Nullable Field[] slots = NO_SLOTS;
 
-  private final Map<Object, Field> fields = new HashMap<>(4);
+  /** Immutable while there are no slots. */
+  private Map<Object, Field> fields = Map.of();
 
   /** No slot from this index on is free. */
   private int freeBelow;
@@ -114,7 +115,7 @@ final class HashedTable extends Table {
   void put(Run run, Object key, Object value) {
     int index = indexOf(key);
     if (index >= 1 && index <= array.length) {
-      if (array[index - 1] == NIL) {
+      if (!countsAsNumber(run, array[index - 1]) && (!run.isWeighted || value instanceof Double)) {
         run.allocate(NUMBER_BYTES);
       }
       array[index - 1] = value;
@@ -166,10 +167,10 @@ final class HashedTable extends Table {
   }
 
   /** Reports the size and the content of this table. */
-  void addTo(LiveMemory memory) {
+  void addTo(Run run, LiveMemory memory) {
     memory.addBytes(TABLE_BYTES + (long) SLOT_BYTES * (array.length + slots.length));
     for (Object element : array) {
-      memory.addBytes(element == NIL ? 0 : NUMBER_BYTES);
+      memory.addBytes(countsAsNumber(run, element) ? NUMBER_BYTES : 0);
       memory.add(element);
     }
     for (Field field : slots) {
@@ -178,6 +179,10 @@ final class HashedTable extends Table {
       memory.add(field == null ? NIL : field.value);
     }
     memory.add(metatable == null ? NIL : metatable);
+  }
+
+  private static boolean countsAsNumber(Run run, Object element) {
+    return run.isWeighted ? element instanceof Double : element != NIL;
   }
 
   /** Tables and functions are hashed by their addresses in Lua, so they have no defined order. */
@@ -278,7 +283,7 @@ final class HashedTable extends Table {
     Arrays.fill(array, Math.min(oldArray.length, length), length, NIL);
     slots = slotCount == 0 ? NO_SLOTS : new Field[slotCount];
     freeBelow = slotCount;
-    fields.clear();
+    fields = slotCount == 0 ? Map.of() : new HashMap<>(slotCount);
     for (int i = length; i < oldArray.length; i++) {
       if (oldArray[i] != NIL) {
         place(new Field(i + 1.0, hash(run, i + 1.0), oldArray[i]));

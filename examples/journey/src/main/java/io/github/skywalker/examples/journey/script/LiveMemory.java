@@ -13,8 +13,13 @@ final class LiveMemory {
 
   private final Set<Object> seen = Sets.newIdentityHashSet();
   private final Deque<Object> unvisited = new ArrayDeque<>();
+  private final Run run;
   private long bytes;
   private long values;
+
+  LiveMemory(Run run) {
+    this.run = run;
+  }
 
   void addBytes(long count) {
     bytes += count;
@@ -42,7 +47,7 @@ final class LiveMemory {
     while (!unvisited.isEmpty()) {
       Object next = unvisited.pop();
       if (next instanceof HashedTable table) {
-        table.addTo(this);
+        table.addTo(run, this);
       } else if (next instanceof Closure closure) {
         bytes += Closure.bytes(closure.captured.length);
         for (Closure.Variable variable : closure.captured) {

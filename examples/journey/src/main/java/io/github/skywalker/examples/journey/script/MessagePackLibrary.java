@@ -98,7 +98,8 @@ final class MessagePackLibrary {
   }
 
   private Object unpack(String packed) {
-    run.countAppended(packed);
+    run.step(1);
+    run.allocate(2L * packed.length());
     input = packed;
     List<Object> values = new ArrayList<>();
     while (at < input.length()) {

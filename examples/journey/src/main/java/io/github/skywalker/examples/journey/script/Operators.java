@@ -78,6 +78,9 @@ final class Operators {
       }
       return run.callForOne(handler, left, right);
     }
+    if (operation == Lua.OP_POW) {
+      run.weigh(Steps.POWER);
+    }
     return switch (operation) {
       case Lua.OP_ADD -> a + b;
       case Lua.OP_SUB -> a - b;
@@ -93,6 +96,7 @@ final class Operators {
     if (value instanceof String text) {
       return text.length();
     } else if (value instanceof Table table) {
+      run.weigh(Steps.LENGTH);
       return table.length();
     }
     throw attempt(run, "get length of", value);

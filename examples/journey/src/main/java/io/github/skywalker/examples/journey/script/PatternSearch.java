@@ -195,6 +195,7 @@ final class PatternSearch {
 
   private boolean accepts(int at, int item, int after) {
     run.step(1 + (after - item) / 4);
+    run.weigh(Steps.PATTERN_STEP);
     return at < text.length()
         && switch (symbol(item)) {
           case '.' -> true;

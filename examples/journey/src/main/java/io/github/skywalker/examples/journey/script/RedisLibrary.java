@@ -70,6 +70,7 @@ final class RedisLibrary {
             run, "err", "ERR Lua redis lib command arguments must be strings or integers");
       }
       run.allocate(16L + text.length());
+      run.weigh(text.length() / Steps.WORD_BYTES_PER_STEP);
       words[i] = Bytes.of(text);
     }
     long before = run.host.work();
@@ -77,6 +78,10 @@ final class RedisLibrary {
     run.isInCommand = true;
     ByteChunks reply = run.host.execute(words, run.resp3, freeBytes);
     run.isInCommand = false;
+    String limit = run.host.reachedLimit();
+    if (limit != null) {
+      throw new ScriptError(Table.of(run, "err", limit), true);
+    }
     run.step(COMMAND_STEPS + 10L * words.length + run.host.work() - before);
     return new ReplyReader(run, reply).next();
   }

@@ -104,7 +104,8 @@ final class ReplyConversion {
   }
 
   private void append(String text) {
-    run.countAppended(text);
+    run.step(1);
+    run.allocate((run.isWeighted ? 1L : 2L) * text.length());
     reply.put(text);
   }
 }

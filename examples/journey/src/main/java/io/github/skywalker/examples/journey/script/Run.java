@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.script;
 import com.google.common.collect.MapMaker;
 import com.google.common.collect.ObjectArrays;
 import io.github.skywalker.examples.journey.keyspace.MachineVersion;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Run {
 
   static final String EXCEEDED = "the script has exceeded the limit of ";
-  static final long MAX_STEPS = 20_000_000;
+
+  /** The limit for one value, because it is copied while it is built. */
+  private static final long VALUE_BYTES = ScriptMemory.LEAST_BYTES;
 
   /**
    * The limit for nested calls. It is low enough that the Java stack never overflows, which would
@@ -54,6 +57,11 @@ final class Run {
    */
   final boolean isV0;
 
+  /** Whether steps and memory count as since {@link MachineVersion#V3}. */
+  final boolean isWeighted;
+
+  private final long maxSteps;
+
   /** The line that is being executed. */
   int line;
 
@@ -77,6 +85,8 @@ final class Run {
   Run(Script.Host host, MachineVersion version) {
     this.host = host;
     this.isV0 = version == MachineVersion.V0;
+    this.isWeighted = version.isAtLeast(MachineVersion.V3);
+    this.maxSteps = isWeighted ? Steps.LIMIT : Steps.LIMIT_BEFORE_V3;
   }
 
   Table newTable() {
@@ -101,8 +111,15 @@ final class Run {
 
   void step(long count) {
     steps += count;
-    if (steps > MAX_STEPS) {
-      throw new ScriptError(EXCEEDED + MAX_STEPS + " steps", true);
+    if (steps > maxSteps) {
+      throw new ScriptError(EXCEEDED + maxSteps + " steps", true);
+    }
+  }
+
+  /** Counts additional {@link Steps}. */
+  void weigh(long count) {
+    if (isWeighted) {
+      step(count);
     }
   }
 
@@ -121,7 +138,16 @@ final class Run {
     if (bytes > host.maxBytes()) {
       throw new ScriptError(EXCEEDED + host.maxBytes() + " allocated bytes", true);
     }
+    checkValue(count);
+    weigh(count / Steps.ALLOCATED_BYTES_PER_STEP);
     host.uses(bytes);
+  }
+
+  /** Ends the script if one value would be too long. */
+  private void checkValue(long size) {
+    if (isWeighted && size > VALUE_BYTES) {
+      throw new ScriptError(EXCEEDED + VALUE_BYTES + " allocated bytes for one value", true);
+    }
   }
 
   long freeBytes() {
@@ -135,7 +161,7 @@ final class Run {
     if (isV0) {
       return;
     }
-    LiveMemory live = new LiveMemory();
+    LiveMemory live = new LiveMemory(this);
     for (Call call = running; call != null; call = call.caller) {
       live.addAll(call.arguments);
       if (call.frame == null) {
@@ -164,13 +190,10 @@ final class Run {
    * it grows.
    */
   void append(StringBuilder to, String part) {
-    countAppended(part);
-    to.append(part);
-  }
-
-  void countAppended(String part) {
     step(1);
     allocate(2L * part.length());
+    checkValue((long) to.length() + part.length());
+    to.append(part);
   }
 
   /** Returns an error of the running instruction, or of the call of a function of a library. */
@@ -202,6 +225,7 @@ final class Run {
   /** Returns a number that replaces the address of a table or function. */
   int identityOf(Object value) {
     allocate(64);
+    weigh(Steps.IDENTITY);
     if (identities == null) {
       identities = new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
     }

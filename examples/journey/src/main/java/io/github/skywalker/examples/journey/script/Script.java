@@ -10,14 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A compiled script. Immutable: executions share no state. */
 public final class Script {
-
-  /** The most memory that a script may allocate. */
-  public static final long MAX_BYTES = 64L << 20;
 
   /** The name of the script in error messages. */
   static final String NAME = "user_script";
@@ -34,6 +32,9 @@ public final class Script {
      * Executes a command for a script that may allocate {@code freeBytes} more. Returns its reply.
      */
     ByteChunks execute(byte[][] words, boolean resp3, long freeBytes);
+
+    /** Returns the error of the last command if that must end the script; otherwise null. */
+    @Nullable String reachedLimit();
 
     /** Returns the memory that the script may allocate. */
     long maxBytes();
@@ -114,7 +115,7 @@ public final class Script {
   }
 
   /** Returns whether a script has failed because it exceeded its step or memory limit. */
-  public static boolean isLimit(CommandException error) {
+  public static boolean isExhausted(CommandException error) {
     return error.text().startsWith("ERR " + Run.EXCEEDED);
   }
 
@@ -140,7 +141,7 @@ public final class Script {
   /**
    * Executes the script, and returns its encoded reply.
    *
-   * @throws CommandException if the script fails; its earlier commands keep their effects
+   * @throws CommandException if the script fails
    */
   public ByteChunks run(Host host, List<byte[]> keys, List<byte[]> arguments, boolean resp3) {
     Run run = new Run(host, version);
@@ -153,19 +154,19 @@ public final class Script {
       run.keep(keyTable, argumentTable, result);
       return ReplyConversion.write(run, result, resp3);
     } catch (ScriptError error) {
-      throw failure(describe(error.value), run);
+      throw failure(describe(error.value), run, error.isFatal);
     } catch (IndexOutOfBoundsException | ClassCastException fault) {
       if (run.isInCommand) {
         throw fault;
       }
       // Wrong bytecode fails in the same way on every replica, and must not halt the group.
       log.error("The script {} cannot be executed", sha, fault);
-      throw failure("ERR the script cannot be executed; see the log of the server", run);
+      throw failure("ERR the script cannot be executed; see the log of the server", run, true);
     }
   }
 
-  private CommandException failure(String text, Run run) {
-    return new CommandException(
+  private CommandException failure(String text, Run run, boolean isLimit) {
+    String message =
         text.substring(0, Math.min(text.length(), ERROR_BYTES))
             + " script: "
             + sha
@@ -173,7 +174,8 @@ public final class Script {
             + NAME
             + ":"
             + Math.max(1, run.line)
-            + ".");
+            + ".";
+    return isLimit ? CommandException.limit(message) : new CommandException(message);
   }
 
   private static String describe(Object error) {

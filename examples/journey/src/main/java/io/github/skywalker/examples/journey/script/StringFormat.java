@@ -22,6 +22,7 @@ record StringFormat(String flags, int width, int precision, char kind) {
     int argument = 0;
     while (found.find()) {
       in.run().step(20);
+      in.run().weigh(Steps.CONVERSION);
       in.run().append(result, format.substring(copied, found.start()));
       in.run().append(result, found.group().equals("%%") ? "%" : of(found).convert(in, ++argument));
       copied = found.end();

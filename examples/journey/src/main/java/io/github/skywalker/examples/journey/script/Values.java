@@ -64,6 +64,7 @@ final class Values {
   static @Nullable Double number(Run run, Object value) {
     if (value instanceof String text) {
       run.step(10L + text.length());
+      run.weigh(Steps.PARSED_NUMBER);
       String digits = run.isV0 ? text.trim() : SPACE.trimFrom(beforeZero(text));
       if (!run.isV0 && NOT_A_NUMBER.matcher(digits).matches()) {
         return Double.NaN;

@@ -166,6 +166,7 @@ final class Interpreter implements Command.Handler<Object> {
     keys.select(0);
     BitSet growing = null;
     boolean isInTransaction = false;
+    int firstOfTransaction = 0;
     for (Proposal.Step step : steps) {
       if (step.kind() == Proposal.CONNECTION || step.kind() == Proposal.CLUSTER_CONNECTION) {
         runner.setClusterMode(step.kind() == Proposal.CLUSTER_CONNECTION);
@@ -180,9 +181,17 @@ final class Interpreter implements Command.Handler<Object> {
         }
         if (step.kind() == Proposal.TRANSACTION) {
           isInTransaction = !isInTransaction;
+          if (isInTransaction) {
+            firstOfTransaction = out.count();
+            keys.savepoint().open();
+          } else {
+            endTransaction(firstOfTransaction, share, out);
+          }
           growing = growing == null && runner.isFull() ? growingTransactions(steps) : growing;
         } else if (isInTransaction && runner.isFull() && requireNonNull(growing).get(out.count())) {
           out.discard(execution.isDiskFull());
+        } else if (runner.reachedLimit() != null) {
+          out.discard();
         } else {
           run(step, share, out);
         }
@@ -196,13 +205,25 @@ final class Interpreter implements Command.Handler<Object> {
     return out;
   }
 
+  private void endTransaction(int firstReply, ReplyBudget.Share share, Replies out) {
+    String limit = runner.reachedLimit();
+    if (limit == null) {
+      keys.savepoint().commit();
+      return;
+    }
+    runner.undo();
+    int before = out.countedBytes();
+    out.discardFrom(firstReply, limit);
+    share.use(out.countedBytes() - before);
+  }
+
   private void run(Proposal.Step step, ReplyBudget.Share share, Replies out) {
     int before = out.countedBytes();
-    out.allow(share.room(keys.limits()));
+    out.allow(share.room(keys));
     CommandSpec command = requireNonNull(step.command());
     runner.run(command, step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
     share.use(out.countedBytes() - before);
-    keys.workspace().use(budget.usedBytes());
+    keys.workspace().useInInstance(budget.usedBytes());
   }
 
   /** Returns the indexes of all commands of the transactions that can increase the data. */

@@ -5,7 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.io.ByteArrayDataInput;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class LongReplies {
           .concurrencyLevel(1)
           .softValues()
           .expireAfterAccess(Duration.ofSeconds(KEPT_SECONDS))
-          .maximumWeight(4L * DataLimits.REPLY_BYTES)
+          .maximumWeight(2 * ScriptMemory.replyBytes(ScriptMemory.MOST_BYTES))
           .weigher((Long number, Replies replies) -> replies.bytes().size())
           .build();
 

@@ -292,7 +292,7 @@ public final class ManagedReplica implements QueryMachine, CloseableMachine {
 
   @Override
   public int version() {
-    return MachineVersion.NEWEST.number();
+    return MachineVersion.NEWEST_MANAGED.number();
   }
 
   @Override

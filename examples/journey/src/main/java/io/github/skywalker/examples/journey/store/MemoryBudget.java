@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import java.util.concurrent.Semaphore;
 
 /** Divides the memory of a server, by the size of its heap. All its groups share each amount. */
@@ -15,6 +16,9 @@ public final class MemoryBudget {
 
   /** The block cache and the write buffers of RocksDB, outside of the heap. */
   static final long NATIVE_BYTES = Longs.constrainToRange(HEAP_BYTES / 8, 32 << 20, 1 << 30);
+
+  /** The offer of this server for the {@link ScriptMemory}. */
+  public static final long SCRIPT_BYTES = ScriptMemory.offer(HEAP_BYTES);
 
   /** One permit for each large command that may run at the same time. */
   static final Semaphore LARGE_COMMANDS =

@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -11,12 +13,6 @@ import java.util.Map;
  */
 final class ReplyBudget {
 
-  /**
-   * The room for all connections. One gets four fifths of the room that the others have left, which
-   * is the longest reply if it is alone.
-   */
-  private static final long TOTAL_BYTES = DataLimits.REPLY_BYTES / 4L * 5;
-
   private static final long FORMAT_2_TOTAL_BYTES = 2L * DataLimits.REPLY_BYTES;
 
   private record Connection(int node, long id) {}
@@ -25,12 +21,16 @@ final class ReplyBudget {
   final class Share {
     private long ownBytes;
 
-    /** Returns the size that the next reply may have. It can be negative. */
-    long room(DataLimits limits) {
+    /**
+     * Returns the size that the next reply may have. It can be negative. A connection gets four
+     * fifths of the room that the others have left, which is the longest reply if it is alone.
+     */
+    long room(Keyspace keys) {
+      long total = ScriptMemory.replyBytes(keys.scriptBytes()) / 4 * 5;
       long others = usedBytes - ownBytes;
-      return limits == DataLimits.FORMAT_2
+      return keys.limits() == DataLimits.FORMAT_2
           ? (FORMAT_2_TOTAL_BYTES - others) / 2 - ownBytes
-          : (TOTAL_BYTES - others) / 5 * 4 - ownBytes;
+          : (total - others) / 5 * 4 - ownBytes;
     }
 
     void use(int bytes) {

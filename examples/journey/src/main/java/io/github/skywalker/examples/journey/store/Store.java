@@ -1,14 +1,18 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -105,7 +109,7 @@ public final class Store implements AutoCloseable {
     this.directory = directory;
     this.node = node;
     this.databases = List.copyOf(databases);
-    this.upkeep = new Upkeep(node, hosted, node::isMaster, new Upgrades());
+    this.upkeep = new Upkeep(node, hosted, node::isMaster, new Upgrades(), this::scriptBytes);
     this.coordinator = new Coordinator(this.databases, upkeep::propose);
   }
 
@@ -139,6 +143,16 @@ public final class Store implements AutoCloseable {
   public boolean isLoading() {
     return distribution() == Distribution.FORMAT_1
         && (awaitsSlots() || (!hasExecuted() && !node.ready().isDone()));
+  }
+
+  private OptionalLong scriptBytes() {
+    ClusterControl control = node.control();
+    return OptionalLong.of(
+        ScriptMemory.smallestOffer(
+            databases.get(0).notes(),
+            control.nodes().stream()
+                .mapToInt(Member::nodeId)
+                .filter(id -> !control.isWitness(id))));
   }
 
   private boolean hasExecuted() {

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
+import io.github.skywalker.machine.rocksdb.RocksSnapshot;
 import io.github.skywalker.machine.rocksdb.Row;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the observer, and writes changes early if they are too large for memory. Guarded by the lock of
  * the database.
  */
-final class StoredRecords implements Records {
+final class StoredRecords implements Records.Stored {
   private final RocksDatabase disk;
   private final Workspace workspace;
   private final LongSupplier maxPendingBytes;
@@ -79,6 +80,12 @@ final class StoredRecords implements Records {
       present.deleted(from, to);
     }
     limitPending();
+  }
+
+  @Override
+  public RocksSnapshot snapshot() {
+    disk.writeEarly();
+    return disk.snapshot();
   }
 
   private void onChanged(byte[] key) {

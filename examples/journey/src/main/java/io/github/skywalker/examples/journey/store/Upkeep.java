@@ -3,13 +3,16 @@ package io.github.skywalker.examples.journey.store;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,12 +21,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The thread that does the background work for the databases of one server. It flushes them, and
- * the master of each group proposes the removal of expired keys, and evictions. Thread: any.
+ * the master of each group proposes the removal of expired keys, evictions, and the limit of {@link
+ * ScriptMemory}. Thread: any.
  */
 public final class Upkeep implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
@@ -69,11 +74,21 @@ public final class Upkeep implements AutoCloseable {
 
   private final IntPredicate leads;
   private final Upgrades upgrades;
+
+  /** The memory that all servers offer to scripts; empty while it is unknown. */
+  private final Supplier<OptionalLong> scriptBytes;
+
   private final Thread thread = new Thread(this::run, "journey-store");
   private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  Upkeep(Node node, Map<Integer, Database> hosted, IntPredicate leads, Upgrades upgrades) {
+  Upkeep(
+      Node node,
+      Map<Integer, Database> hosted,
+      IntPredicate leads,
+      Upgrades upgrades,
+      Supplier<OptionalLong> scriptBytes) {
+    this.scriptBytes = scriptBytes;
     this.node = node;
     this.hosted = hosted;
     this.leads = leads;
@@ -81,8 +96,12 @@ public final class Upkeep implements AutoCloseable {
   }
 
   /** Starts the work for the managed groups that a node holds at each moment. */
-  public static Upkeep start(Node node, Map<Integer, Database> hosted, IntPredicate leads) {
-    Upkeep upkeep = new Upkeep(node, hosted, leads, Upgrades.NONE);
+  public static Upkeep start(
+      Node node,
+      Map<Integer, Database> hosted,
+      IntPredicate leads,
+      Supplier<OptionalLong> scriptBytes) {
+    Upkeep upkeep = new Upkeep(node, hosted, leads, Upgrades.NONE, scriptBytes);
     upkeep.start();
     return upkeep;
   }
@@ -158,6 +177,9 @@ public final class Upkeep implements AutoCloseable {
   private boolean work() throws ExecutionException, InterruptedException, IOException {
     List<CompletableFuture<Boolean>> results = new ArrayList<>();
     upgrades.proceed(results);
+    OptionalLong offered =
+        node.formats().enabled() >= ScriptMemory.FORMAT ? scriptBytes.get() : OptionalLong.empty();
+    String limit = offered.isPresent() ? Long.toString(offered.getAsLong()) : null;
     boolean hasMore = false;
     for (Map.Entry<Integer, Database> each : hosted.entrySet()) {
       int group = each.getKey();
@@ -168,6 +190,14 @@ public final class Upkeep implements AutoCloseable {
           && database.isUsable()
           && leads.test(group)) {
         expire(group, database, summary, results);
+      }
+      if (limit != null
+          && summary.limits() != DataLimits.FORMAT_2
+          && !limit.equals(summary.notes().get(ScriptMemory.LIMIT_NOTE))
+          && database.isUsable()
+          && leads.test(group)) {
+        byte[] note = Maintenance.note(ScriptMemory.LIMIT_NOTE, limit);
+        results.add(propose(group, note).thenApply(after -> false));
       }
       if (summary.usage().needsEviction() && leads.test(group)) {
         results.add(

@@ -172,6 +172,20 @@ class ThreeServersTest {
   }
 
   @Test
+  void aTransactionThatReachesALimitHasNoEffect() throws Exception {
+    start(false);
+    RawClient client = connect(replica);
+    Conditions.await(
+        "the version", () -> client.call("EVAL collectgarbage() 0").endsWith("no effect."));
+    client.call("MULTI");
+    client.call("SETRANGE long 100000 x");
+    client.call("LCS long long");
+    client.send("EXEC\r\n");
+    client.expectStartOfLine("-EXECABORT Transaction discarded because of: ERR the product");
+    assertEquals(":0", connect(third).call("EXISTS long"));
+  }
+
+  @Test
   void aReplicaRedirectsAndAnswersReadOnlyClientsEvenWithoutAMajority() throws Exception {
     start(true);
     RawClient plain = connect(replica);

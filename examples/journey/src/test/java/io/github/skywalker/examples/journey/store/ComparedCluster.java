@@ -79,7 +79,7 @@ final class ComparedCluster implements AutoCloseable {
       servers.connect(server).close();
     }
     try (RawClient client = servers.connect(server(Role.MASTER, 0))) {
-      String newest = "groupVersion=" + MachineVersion.NEWEST.number();
+      String newest = "groupVersion=" + MachineVersion.NEWEST_MANAGED.number();
       Conditions.await(newest, () -> client.call("JOURNEY VERSIONS").contains(newest));
     }
   }

@@ -169,7 +169,7 @@ class DumpRestoreTest {
     String value = "\0" + Payloads.compressed("", "a", 1_500_000, "") + Payloads.bytes("0a00");
     // The first run is too short for the stated length, so each call fails at once.
     String payload = Payloads.withChecksum(value.replace("\0a\340\377\0", "\0a\340\377\7"));
-    String script = "for i = 1, 3 do redis.pcall('restore', 'k', 0, ARGV[1]) end return 1";
+    String script = "for i = 1, 9 do redis.pcall('restore', 'k', 0, ARGV[1]) end return 1";
     String reply = replica.call("eval", script, "0", payload);
     assertTrue(reply.contains("steps"), reply);
   }

@@ -67,6 +67,7 @@ class ScriptsTest {
             + " 1 end"
       })
   void aScriptEndsAtItsLimit(String script) {
+    replica.version = MachineVersion.V2; // Later versions count these steps too, and allow more.
     assertFails("has exceeded the limit", script);
     assertEquals("1", eval("return 1"));
   }
@@ -92,6 +93,7 @@ class ScriptsTest {
   @Test
   @Tag("extended")
   void freedMemoryCountsAsSteps() {
+    replica.version = MachineVersion.V2;
     assertEquals("200", eval("local n for i = 1, 200 do n = #('x'):rep(1e6) and i end return n"));
     assertFails("steps", "for i = 1, 2000 do local s = ('x'):rep(1e6) end");
   }
@@ -113,6 +115,13 @@ class ScriptsTest {
       })
   void aScriptCannotContinueAfterAnErrorThatRedisWouldNotRaise(String code, String error) {
     assertFails(error, "return pcall(function() " + code + " end)");
+  }
+
+  @Test
+  @Tag("extended")
+  void anEndlessLoopEndsWithoutAnEffect() {
+    assertFails("500000000 steps", "while true do redis.call('set', 'b', ('x'):rep(1e4)) end");
+    assertEquals("0", replica.run("exists b"));
   }
 
   @Test
@@ -143,12 +152,14 @@ class ScriptsTest {
 
   @Test
   void membersThatAScanSkipsCountAsSteps() {
+    replica.version = MachineVersion.V2; // Its limit is reached sooner.
     eval("for i = 1, 100 do redis.call('sadd', 'b', i .. ('x'):rep(1e4)) end");
     assertFails("steps", "for i = 1, 1000 do redis.call('sscan', 'b', 0, 'match', 'y*') end");
   }
 
   @Test
   void refusedRepliesCountAsSteps() {
+    replica.version = MachineVersion.V2; // Later, the first one ends the script.
     replica.run("setrange b 1000000 x");
     assertFails("steps", "for i = 1, 6 do redis.pcall('mget'" + ", 'b'".repeat(70) + ") end");
   }
@@ -158,8 +169,8 @@ class ScriptsTest {
     byte[][] words = Replica.words("eval", "redis.call('incr', 'b') return ('x'):rep(2^30)", "0");
     byte[] pipeline = new Proposal().add(words, false).add(words, false).encode();
     assertTrue(replica.execute(pipeline).toString().contains("was not run"));
-    replica.execute(pipeline);
-    assertEquals("2", replica.run("get b"));
+    assertTrue(replica.execute(pipeline).toString().contains("allocated bytes"));
+    assertEquals("0", replica.run("exists b"));
   }
 
   @Test

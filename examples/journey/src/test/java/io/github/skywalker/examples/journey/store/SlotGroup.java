@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.StoredParts;
 import io.github.skywalker.examples.journey.server.Resp;
@@ -70,7 +71,7 @@ final class SlotGroup implements AutoCloseable {
     byte[][] outputs = new byte[replicas.length][];
     EmittedEvents[] events = {new EmittedEvents(), new EmittedEvents()};
     for (int i = 0; i < outputs.length; i++) {
-      outputs[i] = events[i].execute(replicas[i], value, time, ManagedReplica.FEED_VERSION);
+      outputs[i] = events[i].execute(replicas[i], value, time, MachineVersion.NEWEST.number());
     }
     assertEquals(events[0].end(), events[1].end(), "the events of the replicas");
     assertArrayEquals(outputs[0], outputs[1], "the outputs of the replicas");

@@ -125,6 +125,23 @@ class SlotMoveTest {
   }
 
   @Test
+  void anUndoneScriptKeepsLargeValuesThatMoveOrHaveArrived() throws IOException {
+    String value = "v".repeat(600);
+    String script = "EVAL redis.call('lpop',KEYS[1])redis.call('del',KEYS[1])collectgarbage() 1 ";
+    first.run("RPUSH " + MOVING + " " + value + " " + value);
+    String elements = first.run("LRANGE " + MOVING + " 0 -1");
+    Mover mover = grow();
+    mover.until(SlotMove.Phase.FROZEN);
+    first.step(mover.steps.thaw());
+    assertTrue(first.run(script + MOVING).endsWith("no effect."));
+    mover.finish();
+    assertTrue(second.run(script + MOVING).endsWith("no effect."));
+
+    assertEquals(elements, second.run("LRANGE " + MOVING + " 0 -1"));
+    second.assertEqualReplicas();
+  }
+
+  @Test
   void thawedSlotsAreServedAndTheirNewChangesAreCopied() throws IOException {
     first.run("SET " + MOVING + " 1");
     Mover mover = grow();

@@ -5,10 +5,12 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.store.Maintenance;
+import io.github.skywalker.examples.journey.store.MemoryBudget;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.util.HashMap;
 import java.util.List;
@@ -53,8 +55,8 @@ public final class Topology {
   }
 
   /**
-   * Proposes the address of this server if the other servers assume a different one. Call it
-   * periodically.
+   * Proposes the address of this server, and its offer of {@link ScriptMemory}, if the other
+   * servers assume different ones. Call it periodically.
    */
   public void announce() {
     if (!announcedHost(node.self()).equals(ownHost)) {
@@ -62,6 +64,10 @@ public final class Topology {
     } else if ((placement.announcesDefaultPort() && !hasAnnounced(node.self()))
         || announcedPort(node.self()) != ownPort) {
       announce(PORT_NOTE, Integer.toString(ownPort));
+    } else if (node.formats().enabled() >= ScriptMemory.FORMAT
+        && ScriptMemory.read(notes(), ScriptMemory.OFFER_NOTE + node.self().nodeId())
+            != MemoryBudget.SCRIPT_BYTES) {
+      announce(ScriptMemory.OFFER_NOTE, Long.toString(MemoryBudget.SCRIPT_BYTES));
     }
   }
 

@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.journey.server.routing;
 
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
@@ -20,7 +22,9 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +38,23 @@ public final class ManagedGroups extends Groups {
   /** Starts the background work for the replicas on this server. */
   public ManagedGroups(GroupDirectory cluster, DatabaseDirectory files, boolean wantsRedirect) {
     super(cluster.node(), wantsRedirect, files.wasConverted());
-    this.upkeep = Upkeep.start(cluster.node(), cluster.replicas().databases(), cluster::leads);
     this.cluster = cluster;
+    SlotPlacement placement = new ManagedPlacement(cluster);
+    this.upkeep =
+        Upkeep.start(
+            cluster.node(),
+            cluster.replicas().databases(),
+            cluster::leads,
+            () -> scriptBytes(placement));
+  }
+
+  private static OptionalLong scriptBytes(SlotPlacement placement) {
+    Map<String, String> notes = placement.notes(0);
+    return notes.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            ScriptMemory.smallestOffer(
+                notes, placement.servers().stream().mapToInt(Member::nodeId)));
   }
 
   @Override
