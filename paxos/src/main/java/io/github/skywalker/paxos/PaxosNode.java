@@ -189,7 +189,7 @@ public final class PaxosNode implements Node {
         Version.CURRENT,
         options.dataDirectory());
     Map<Integer, Group> open = new ConcurrentHashMap<>();
-    this.resources = new NodeResources(options, world);
+    this.resources = new NodeResources(options, world, probe);
     NodePeers connected = null;
     try {
       connected = new NodePeers(resources, open.values());

@@ -81,6 +81,9 @@ public final class ManagedCluster implements AutoCloseable {
   /** The surroundings of the places whose nodes the test observes. */
   public final Map<Integer, HookedWorld> worlds = new HashMap<>();
 
+  /** Observes the nodes that have one of the {@link #worlds}. */
+  public Probe probe = Probe.NONE;
+
   /** The places whose nodes start as witnesses. */
   public Set<Integer> witnesses = Set.of();
 
@@ -146,7 +149,7 @@ public final class ManagedCluster implements AutoCloseable {
             .groupLoops(TestCluster.GROUP_LOOPS);
     NodeOptions all = nodeOptions.apply(options).build();
     HookedWorld world = worlds.get(place);
-    nodes.put(place, world == null ? bed.start(all) : bed.start(all, world, Probe.NONE));
+    nodes.put(place, world == null ? bed.start(all) : bed.start(all, world, probe));
     return node(place);
   }
 

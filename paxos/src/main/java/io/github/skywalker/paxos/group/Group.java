@@ -114,7 +114,11 @@ public final class Group {
             this::logFailed);
     this.life =
         new LifeLoop(
-            new Life(setup(), skips, dispute), context.loop(), this::situation, this::carryOut);
+            new Life(setup(), skips, dispute),
+            context.loop(),
+            this::situation,
+            this::carryOut,
+            () -> resources.changes().publish(id));
     this.proposals = createProposals();
     MachineResults results = new MachineResults(options, services, this, life, proposals);
     Lanes.Lane lane = resources.loops().newMachineLane(id);

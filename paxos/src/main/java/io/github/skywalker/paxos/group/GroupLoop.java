@@ -393,6 +393,11 @@ public final class GroupLoop {
     GroupView before = view;
     GroupView now = GroupView.of(replica);
     view = now;
+    if (now.leads() != before.leads()
+        || now.participation() != before.participation()
+        || now.membership().version() != before.membership().version()) {
+      services.resources().changes().publish(options.id());
+    }
     if (now.participation() != before.participation()
         || !Objects.equals(now.whyNotVoting(), before.whyNotVoting())) {
       life.step(new LifeEvent.VotingChanged(now.participation(), now.whyNotVoting()));

@@ -21,9 +21,16 @@ public final class LifeLoop {
   private final RunLoop loop;
   private final Supplier<Situation> situation;
   private final Consumer<LifeEffect> effects;
+  private final Runnable publish;
   private volatile LifeView view;
 
-  LifeLoop(Life life, RunLoop loop, Supplier<Situation> situation, Consumer<LifeEffect> effects) {
+  LifeLoop(
+      Life life,
+      RunLoop loop,
+      Supplier<Situation> situation,
+      Consumer<LifeEffect> effects,
+      Runnable publish) {
+    this.publish = publish;
     this.life = life;
     this.loop = loop;
     this.situation = situation;
@@ -56,7 +63,10 @@ public final class LifeLoop {
     Situation now = situation.get();
     synchronized (this) {
       List<LifeEffect> taken = life.step(event, now);
-      view = life.view();
+      if (!view.equals(life.view())) {
+        view = life.view();
+        publish.run();
+      }
       return taken;
     }
   }

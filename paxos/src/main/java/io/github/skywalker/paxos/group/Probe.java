@@ -1,11 +1,12 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 
 /** Observes the steps of all groups of a node. Tests use it to check the protocol. */
-public interface Probe {
+public interface Probe extends ChangedGroups.Observer {
 
   /** Ignores all calls. */
   Probe NONE = new Probe() {};

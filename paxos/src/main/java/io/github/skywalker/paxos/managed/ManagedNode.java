@@ -193,7 +193,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.background = resources.loops().background();
     this.isConverting = cluster.card() == null && !groups.present().isEmpty();
     this.machine =
-        new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
+        new CatalogMachine(
+            resources.nodeId(),
+            resources.world().disk(),
+            this::checkSoon,
+            resources.changes()::publish);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     groups.use(new FactsInCatalog(view));
     this.nearest = new NearestReplicas(view, links);

@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos.masters;
 
+import com.google.common.collect.Iterators;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.MasterReport;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,14 +85,17 @@ final class ManagedMasters {
         return new SuccessorPlan(Map.of(), false);
       }
     }
+    // A group that one step has passed is of no use to a later step for the same taker.
+    Map<Integer, Iterator<Map.Entry<ReadOnlyGroup, List<Integer>>>> rests = new HashMap<>();
     for (ClusterShares.Step step : steps) {
       if (step.giver() == self) {
-        placed.entrySet().stream()
-            .filter(each -> each.getValue().contains(step.taker()))
-            .map(Map.Entry::getKey)
-            .filter(group -> !successors.containsKey(group))
-            .findFirst()
-            .ifPresent(group -> successors.put(group, step.taker()));
+        Iterators.tryFind(
+                rests.computeIfAbsent(step.taker(), taker -> placed.entrySet().iterator()),
+                each ->
+                    each.getValue().contains(step.taker())
+                        && !successors.containsKey(each.getKey()))
+            .toJavaUtil()
+            .ifPresent(found -> successors.put(found.getKey(), step.taker()));
       }
     }
     return new SuccessorPlan(successors, isComplete);

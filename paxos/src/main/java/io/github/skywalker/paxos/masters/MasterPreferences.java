@@ -1,20 +1,22 @@
 package io.github.skywalker.paxos.masters;
 
+import io.github.skywalker.api.Catalog;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The facts from the catalog that concern the masters of a node's managed groups. Immutable. Rules
- * N6, N7.
+ * The facts from the catalog that concern the masters of a node's managed groups. Rules N6, N7.
  *
- * @param groups the managed groups of the node, by id. Empty before format 4, because nodes of
- *     version 0.3.0 balance them like static groups.
+ * @param groups those of the managed groups that have a preferred zone or a move, by id
+ * @param managed a view of the ids of the managed groups of the node. Empty before format 4,
+ *     because nodes of version 0.3.0 balance them like static groups.
  * @param isCurrent whether the node's copy of the catalog keeps up with the others
  */
-public record MasterPreferences(Map<Integer, OfGroup> groups, boolean isCurrent) {
+public record MasterPreferences(
+    Map<Integer, OfGroup> groups, Set<Integer> managed, boolean isCurrent) {
 
   /** The preferences of a node without managed groups. */
-  public static final MasterPreferences NONE = new MasterPreferences(Map.of(), true);
+  public static final MasterPreferences NONE = new MasterPreferences(Map.of(), Set.of(), true);
 
   /**
    * The facts about one group.
@@ -29,7 +31,7 @@ public record MasterPreferences(Map<Integer, OfGroup> groups, boolean isCurrent)
   }
 
   boolean covers(int group) {
-    return groups.containsKey(group);
+    return group != Catalog.GROUP && managed.contains(group);
   }
 
   OfGroup of(int group) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,9 +85,17 @@ public final class PeerGroups {
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
   private final long leaseNanos;
+  private final IntConsumer changed;
   private volatile boolean hasVersions;
 
-  public PeerGroups(long leaseNanos) {
+  /**
+   * Creates an empty table.
+   *
+   * @param changed is told each group in which a peer has appeared, has left, or has begun or
+   *     ceased to vote
+   */
+  public PeerGroups(long leaseNanos, IntConsumer changed) {
+    this.changed = changed;
     this.leaseNanos = leaseNanos;
   }
 
@@ -113,8 +122,10 @@ public final class PeerGroups {
       int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent, long now) {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
+      Set<Integer> former = groupsOf(node);
       peer = new Peer(boot);
       peers.put(node, peer);
+      former.forEach(changed::accept);
     }
     if (peer.boot > boot
         || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
@@ -172,6 +183,7 @@ public final class PeerGroups {
   private void take(Peer peer, Heartbeats.GroupProgress mark, long now) {
     if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
       peer.groups.remove(mark.group());
+      changed.accept(mark.group());
       return;
     }
     Hosted before = peer.groups.get(mark.group());
@@ -195,6 +207,9 @@ public final class PeerGroups {
             mark.storedUpTo(),
             (before == null ? ReportedProgress.none(now) : before.history)
                 .with(mark.chosenUpTo(), now, leaseNanos)));
+    if (before == null || before.participation != mark.participation()) {
+      changed.accept(mark.group());
+    }
   }
 
   /**

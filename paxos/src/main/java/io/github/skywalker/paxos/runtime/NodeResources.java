@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class NodeResources {
   private final NodeOptions options;
   private final World world;
   private final Loops loops;
+  private final ChangedGroups changes;
   private final CountingObserver observer;
   private final LogObserver written;
   private final BoundAddress address;
@@ -40,7 +42,9 @@ public final class NodeResources {
    * @throws IOException if the address or the data directory cannot be used; nothing stays open
    *     then
    */
-  public NodeResources(NodeOptions options, World world) throws IOException {
+  public NodeResources(NodeOptions options, World world, ChangedGroups.Observer ofWork)
+      throws IOException {
+    this.changes = new ChangedGroups(ofWork);
     this.options = options;
     this.world = world;
     this.loops = new Loops(world, options);
@@ -76,6 +80,10 @@ public final class NodeResources {
 
   public Clock clock() {
     return world.clock();
+  }
+
+  public ChangedGroups changes() {
+    return changes;
   }
 
   public Loops loops() {

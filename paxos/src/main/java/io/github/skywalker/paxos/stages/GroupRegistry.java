@@ -207,6 +207,7 @@ public final class GroupRegistry {
     open.put(group.id(), group);
     stored.remove(group.id());
     replicaCheck.opened(group.id());
+    resources.changes().publish(group.id());
     peers.directory.groupsChanged();
     String excluded = peers.exclusion.reason();
     if (excluded != null) { // The node was excluded while it opened the group.
@@ -336,6 +337,7 @@ public final class GroupRegistry {
       return false;
     }
     peers.directory.forget(group.id());
+    resources.changes().publish(group.id());
     return true;
   }
 

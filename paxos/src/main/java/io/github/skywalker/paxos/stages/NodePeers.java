@@ -70,7 +70,8 @@ public final class NodePeers {
    * @param groups a view of the groups that will be open on the node
    */
   public NodePeers(NodeResources resources, Collection<Group> groups) throws IOException {
-    this.hosted = new PeerGroups(resources.options().lease().toNanos());
+    this.hosted =
+        new PeerGroups(resources.options().lease().toNanos(), resources.changes()::publish);
     NodeOptions options = resources.options();
     NodeStorage storage = resources.storage();
     Loops loops = resources.loops();

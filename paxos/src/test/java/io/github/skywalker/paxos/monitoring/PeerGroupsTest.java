@@ -12,7 +12,7 @@ class PeerGroupsTest {
 
   @Test
   void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
-    PeerGroups peers = new PeerGroups(1);
+    PeerGroups peers = new PeerGroups(1, group -> {});
     var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
 
     peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);

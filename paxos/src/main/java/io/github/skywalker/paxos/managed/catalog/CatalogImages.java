@@ -184,7 +184,7 @@ public final class CatalogImages {
 
   /** Executes the values after the checkpoint of a copy, and returns the resulting catalog. */
   public static CatalogImage replay(CatalogCopy copy, List<Value> values) throws IOException {
-    CatalogMachine machine = new CatalogMachine(0, new ReadOnlyDisk(), () -> {});
+    CatalogMachine machine = new CatalogMachine(0, new ReadOnlyDisk(), () -> {}, group -> {});
     BuiltInState state =
         new BuiltInState(
             Membership.founding(

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 
 /** The state machine of the catalog. Thread: apply loop, unless a method says otherwise. */
 public final class CatalogMachine implements StateMachine, Checkpoint {
@@ -25,6 +26,7 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   private final int self;
   private final Disk disk;
   private final Runnable changed;
+  private final IntConsumer changedRows;
   private volatile CatalogState state;
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong reports = new AtomicLong();
@@ -34,8 +36,10 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
    * Creates the machine of a node that has not joined a cluster, with an empty state.
    *
    * @param changed called when {@link #changes} has risen
+   * @param changedRows is told each group that was added, changed or deleted
    */
-  public CatalogMachine(int self, Disk disk, Runnable changed) {
+  public CatalogMachine(int self, Disk disk, Runnable changed, IntConsumer changedRows) {
+    this.changedRows = changedRows;
     this.self = self;
     this.disk = disk;
     this.changed = changed;
@@ -47,9 +51,12 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
     load(CatalogState.founded(founders));
   }
 
-  /** Sets the state. Thread: any, before the group is opened. */
+  /** Sets the state. Thread: apply loop, or any before the group is opened. */
   void load(CatalogImage image) {
+    CatalogState former = state;
     state = new CatalogState(self, image);
+    former.groupIds().forEach(changedRows::accept);
+    state.publishChanges(changedRows);
   }
 
   /** Thread: any. */
@@ -79,6 +86,7 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   public byte[] execute(Execution execution) throws IOException {
     CatalogCommand command = CatalogCommand.parseFrom(execution.value());
     CatalogResult result = new CatalogCommands(state).execute(command);
+    state.publishChanges(changedRows);
     if (command.hasSizes()) {
       reports.incrementAndGet();
       return result.toByteArray();
@@ -114,7 +122,7 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
     if (bytes == null) {
       throw new IOException(directory + " lacks the file " + FILE);
     }
-    state = new CatalogState(self, CatalogImage.parseFrom(bytes));
+    load(CatalogImage.parseFrom(bytes));
     changes.incrementAndGet();
     changed.run();
   }

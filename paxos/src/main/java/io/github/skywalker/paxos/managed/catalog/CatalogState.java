@@ -16,11 +16,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +63,15 @@ public final class CatalogState {
   private volatile int nextGroup;
   private volatile boolean isPaused;
 
+  /** The groups whose rows have changed since {@link #publishChanges}. Thread: apply loop. */
+  private final Set<Integer> unpublished = new TreeSet<>();
+
   public CatalogState(int self, CatalogImage image) {
     this.self = self;
     image.getNodesList().forEach(this::put);
     image.getGroupsList().forEach(this::put);
     adopted.addAll(image.getAdoptedList());
+    unpublished.addAll(adopted);
     nextGroup = image.getNextGroup();
     isPaused = image.getPaused();
     image.getHoldsList().forEach(hold -> messageHolds.put(hold.getHolder(), hold));
@@ -163,6 +170,17 @@ public final class CatalogState {
     return groups.values();
   }
 
+  /** Returns a view of the ids of all groups. */
+  public NavigableSet<Integer> groupIds() {
+    return groups.navigableKeySet();
+  }
+
+  /** Tells the groups that were added, changed or deleted since the last call. */
+  void publishChanges(IntConsumer to) {
+    unpublished.forEach(to::accept);
+    unpublished.clear();
+  }
+
   public Collection<CatalogGroup> groupsFrom(int id) {
     return groups.tailMap(id).values();
   }
@@ -252,6 +270,7 @@ public final class CatalogState {
 
   public void put(CatalogGroup group) {
     CatalogGroup before = groups.put(group.getId(), group);
+    unpublished.add(group.getId());
     if (before == null) {
       groupsByType.merge(group.getType(), 1, Integer::sum);
     }
@@ -283,6 +302,7 @@ public final class CatalogState {
     if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
       group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
     }
+    unpublished.add(group.getId());
     failing.remove(group.getId());
     group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
     count(groups.remove(group.getId()), -1);

@@ -6,6 +6,8 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.Remainder;
@@ -25,6 +27,7 @@ import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of the nodes and replicas of the catalog, as heartbeats have told it. Thread: any. */
 public final class ClusterView {
   private final int self;
+  private final ChangedGroups changes;
   private final Supplier<CatalogState> catalog;
   private final HostedGroups groups;
   private final PeerGroups peers;
@@ -46,6 +50,7 @@ public final class ClusterView {
       HostedGroups groups,
       PeerGroups peers,
       Grants grants) {
+    this.changes = resources.changes();
     this.self = resources.nodeId();
     this.catalog = catalog;
     this.groups = groups;
@@ -67,6 +72,11 @@ public final class ClusterView {
   /** Returns a group; null if it is not open on this node. */
   public @Nullable Group local(int group) {
     return groups.getUnlessClosed(group);
+  }
+
+  /** Creates the list of a controller of managed groups; see {@link ChangedGroups#newList}. */
+  public WorkList newWorkList(String name, IntPredicate hasWork) {
+    return changes.newList(name, () -> catalog().groupIds(), hasWork);
   }
 
   /** Whether a node is this one, or is connected and was heard from within the lease. */

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.feed.SentTable;
 import io.github.skywalker.network.requests.Batcher;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
@@ -12,8 +13,8 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,15 @@ public final class Couriers {
   private final DeliveryBudget budget;
 
   /** The replicas that have a feed. Thread: management loop. */
-  private final Map<Group, Sender> senders = new LinkedHashMap<>();
+  private final Map<Integer, Sender> senders = new HashMap<>();
+
+  private final WorkList due;
+
+  /** The number of groups that were deleted or recovered. Thread: management loop. */
+  private long removals;
+
+  /** Whether messages were held at the last check. Thread: management loop. */
+  private boolean wereHeld;
 
   public Couriers(
       NodeResources resources,
@@ -58,6 +67,7 @@ public final class Couriers {
     this.catalog = catalog;
     this.holds = holds;
     this.calls = calls;
+    this.due = view.newWorkList("couriers", this::isDue);
     this.budget =
         new DeliveryBudget(
             Math.max(MIN_BUDGET_BYTES, resources.options().maxBacklogBytes() / BACKLOG_PARTS));
@@ -69,14 +79,42 @@ public final class Couriers {
    */
   public void check() {
     CatalogState state = view.catalog();
-    long removals = state.additions() - state.namedGroups();
-    senders.keySet().removeIf(group -> !group.equals(view.local(group.id())));
-    for (int id : state.own()) {
-      Group group = view.local(id);
-      if (group != null && group.applier().machineFeed().machineId() != Entry.TOMBSTONE) {
-        senders.computeIfAbsent(group, Sender::new).check(removals);
-      }
+    long present = state.additions() - state.namedGroups();
+    boolean areHeld = holds.areInForce(clock.nanos());
+    if (present != removals || areHeld != wereHeld) {
+      removals = present;
+      wereHeld = areHeld;
+      senders.keySet().forEach(due::changed);
     }
+    for (int id : due.nextRound()) {
+      Group group = withFeed(id);
+      Sender sender = senders.get(id);
+      if (group == null) {
+        senders.remove(id);
+        continue;
+      }
+      if (sender == null || !sender.group.equals(group)) {
+        sender = new Sender(group);
+        senders.put(id, sender);
+      }
+      sender.check();
+    }
+  }
+
+  private @Nullable Group withFeed(int id) {
+    Group group = view.local(id);
+    return group != null
+            && view.catalog().isManaged(id)
+            && group.applier().machineFeed().machineId() != Entry.TOMBSTONE
+        ? group
+        : null;
+  }
+
+  /** Thread: management loop. */
+  private boolean isDue(int id) {
+    Group group = withFeed(id);
+    Sender sender = senders.get(id);
+    return sender == null ? group != null : !sender.group.equals(group) || sender.isDue();
   }
 
   /** The couriers of one replica. */
@@ -102,13 +140,20 @@ public final class Couriers {
               () -> {
                 if (group.view().leads()) {
                   wakeUps.add(false);
+                  due.changed(group.id());
                 }
               });
     }
 
+    /** A replica that has ceased to deliver is due once more. Thread: management loop. */
+    boolean isDue() {
+      boolean mayDeliver = group.view().leads() && !wereHeld && !group.life().view().isStopped();
+      return mayDeliver ? checkedAt != removals || !sent.unanswered().isEmpty() : checkedAt != -1;
+    }
+
     /** Thread: management loop. */
-    void check(long removals) {
-      boolean delivers = delivers();
+    void check() {
+      boolean delivers = delivers() && view.catalog().own().contains(group.id());
       if (delivers && (checkedAt != removals || !sent.unanswered().isEmpty())) {
         wakeUps.add(checkedAt != removals);
       }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.moves;
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
@@ -13,8 +14,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,11 @@ public final class FailedReplicas {
   private final ClusterView view;
   private final long replaceNanos;
   private final long periodNanos;
+  private final WorkList lackingVotes;
+
+  /** The nodes that were up at the last look. */
+  private Set<Integer> up = Set.of();
+
   private Map<Replica, Long> failingSince = Map.of();
   private List<ReplicaFailure> changes = List.of();
   private @Nullable Long lookedAt;
@@ -41,6 +51,7 @@ public final class FailedReplicas {
     this.view = view;
     this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
     this.periodNanos = options.lease().toNanos() / 2;
+    this.lackingVotes = view.newWorkList("failed replicas", this::lacksVote);
   }
 
   void clear() {
@@ -48,17 +59,44 @@ public final class FailedReplicas {
     changes = List.of();
   }
 
-  /** Looks at all replicas, twice in a lease. Returns whether the catalog must be changed. */
+  /**
+   * Looks at the replicas that do not vote, twice in a lease. Returns whether the catalog must be
+   * changed.
+   */
   boolean check(long now) {
     if (view.hasFormat4() && (lookedAt == null || now - lookedAt >= periodNanos)) {
       lookedAt = now;
       Map<Replica, Long> before = failingSince;
       failingSince = new HashMap<>();
       changes = new ArrayList<>();
-      view.catalog().groups().forEach(row -> findFailed(row, before, now));
+      noteRunningNodes();
+      lackingVotes.nextRound().stream()
+          .map(id -> view.catalog().group(id))
+          .filter(Objects::nonNull)
+          .forEach(row -> findFailed(row, before, now));
       view.catalog().failing().forEach(this::findMended);
     }
     return !changes.isEmpty();
+  }
+
+  private void noteRunningNodes() {
+    Set<Integer> before = up;
+    up =
+        view.catalog().allNodes().stream()
+            .map(node -> node.getMember().getNode())
+            .filter(view::isUp)
+            .collect(Collectors.toSet());
+    if (!before.containsAll(up)) {
+      lackingVotes.allChanged();
+    }
+  }
+
+  /** Whether a member or the target of a move is up, and does not vote. */
+  private boolean lacksVote(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null
+        && Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
+            .anyMatch(node -> up.contains(node) && !view.replica(node, id).isVoting());
   }
 
   /** Returns the changes that {@link #check} has found, once. */

@@ -83,10 +83,12 @@ public final class Mover {
     this.leaseNanos = options.lease().toNanos();
   }
 
-  /** Forgets the groups that have left this node. */
-  public void retain(Set<Integer> groups) {
-    goals.keySet().retainAll(groups);
-    unreportedSince.keySet().removeIf(group -> view.local(group) == null);
+  /** Forgets the groups that have left this node, or have no work. */
+  public void retain(Set<Integer> own, Set<Integer> unsettled) {
+    goals.keySet().removeIf(group -> !own.contains(group) || !unsettled.contains(group));
+    unreportedSince
+        .keySet()
+        .removeIf(group -> view.local(group) == null || !unsettled.contains(group));
   }
 
   /** Makes the next step in a group. */

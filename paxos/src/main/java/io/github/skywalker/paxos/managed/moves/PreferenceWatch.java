@@ -1,16 +1,19 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.masters.MasterPreferences;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the balancer of the masters the facts from the catalog that it needs. Rules N6, N7.
@@ -24,16 +27,25 @@ public final class PreferenceWatch {
 
   private MasterPreferences told = MasterPreferences.NONE;
   private long toldChanges = -1;
+  private int toldGroups;
+
+  /** The own groups that have a preferred zone, or a member that leaves. */
+  private final Set<Integer> withPreference = new HashSet<>();
+
+  private final WorkList outdated;
 
   /** The instance of the catalog that this node must execute next to count as current. */
   private long goal;
 
   private long goalSetAt;
+  private @Nullable CatalogState toldState;
 
   public PreferenceWatch(ClusterView view, long leaseNanos, Consumer<MasterPreferences> balancer) {
     this.view = view;
     this.leaseNanos = leaseNanos;
     this.balancer = balancer;
+    this.outdated =
+        view.newWorkList("preferences", id -> hasPreference(id) != withPreference.contains(id));
   }
 
   /**
@@ -46,6 +58,9 @@ public final class PreferenceWatch {
     if (!view.hasFormat4()) {
       return;
     }
+    for (int id : outdated.nextRound()) {
+      var unused = hasPreference(id) ? withPreference.add(id) : withPreference.remove(id);
+    }
     if (view.catalogUpTo() >= goal) {
       goal = newest;
       goalSetAt = now;
@@ -54,15 +69,27 @@ public final class PreferenceWatch {
     boolean isCurrent = now - goalSetAt < leaseNanos;
     if (changes != toldChanges || isCurrent != told.isCurrent()) {
       toldChanges = changes;
-      MasterPreferences present = new MasterPreferences(ofOwnGroups(view.catalog()), isCurrent);
-      if (!present.equals(told)) {
+      CatalogState state = view.catalog();
+      MasterPreferences present = new MasterPreferences(ofOwnGroups(state), state.own(), isCurrent);
+      boolean isNews = !present.equals(told) || state.own().size() != toldGroups;
+      // A checkpoint of the catalog replaces the set, of which the balancer has a view.
+      if (isNews || !state.equals(toldState)) {
+        toldState = state;
+        toldGroups = state.own().size();
         told = present;
         balancer.accept(present);
       }
     }
   }
 
-  private static Map<Integer, MasterPreferences.OfGroup> ofOwnGroups(CatalogState state) {
+  private boolean hasPreference(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null
+        && CatalogState.holds(row, view.self())
+        && (!row.getPreferredZone().isEmpty() || row.getMove().getFrom() != 0);
+  }
+
+  private Map<Integer, MasterPreferences.OfGroup> ofOwnGroups(CatalogState state) {
     Map<String, Set<Integer>> zones =
         state
             .nodes()
@@ -72,7 +99,7 @@ public final class PreferenceWatch {
                     CatalogNode::getZone,
                     Collectors.mapping(node -> node.getMember().getNode(), Collectors.toSet())));
     Map<Integer, MasterPreferences.OfGroup> groups = new HashMap<>();
-    for (int id : state.own()) {
+    for (int id : withPreference) {
       CatalogGroup row = state.group(id);
       if (row != null && id != Catalog.GROUP) {
         Set<Integer> preferred = zones.getOrDefault(row.getPreferredZone(), Set.of());

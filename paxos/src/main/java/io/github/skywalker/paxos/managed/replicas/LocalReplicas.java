@@ -7,6 +7,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.WitnessGroup;
@@ -53,6 +54,7 @@ public final class LocalReplicas {
   private final HostedGroups groups;
   private final Tasks tasks;
   private final Mover mover;
+  private final WorkList unsettled;
   private final FormerReplicas former;
   private final ReplicaRemoval removal;
   private final TypeVersions versions;
@@ -105,9 +107,11 @@ public final class LocalReplicas {
     this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
+    this.unsettled = view.newWorkList("replicas", this::isUnsettled);
+    groups.present().forEach(unsettled::changed);
   }
 
-  /** Makes the next step in each group. Returns whether no group is being opened. */
+  /** Makes the next step in each group that has one. Returns whether no group is being opened. */
   public boolean check(long now) {
     try {
       unchecked.addAll(removal.findReleased(now));
@@ -120,25 +124,46 @@ public final class LocalReplicas {
       return false; // The types must not delete the files of these replicas.
     }
     CatalogState state = view.catalog();
-    SortedSet<Integer> ids = groups.present();
-    ids.addAll(state.own());
+    SortedSet<Integer> ids = new TreeSet<>(unsettled.nextRound());
     ids.addAll(tasks.failures().tailMap(0).keySet());
     ids.addAll(unchecked);
-    state
-        .failing()
-        .filter(row -> row.getFailedList().contains(view.self()))
-        .forEach(row -> ids.add(row.getId()));
+
     boolean areOpen = true;
     for (int id : ids) {
       if (!tasks.isBusy(id)) {
         check(state, id, now);
+        if (tasks.isBusy(id)) {
+          unsettled.changed(id);
+        }
       }
       areOpen &=
           view.local(id) != null || !state.own().contains(id) || tasks.failures().containsKey(id);
     }
-    mover.retain(state.own());
+    mover.retain(state.own(), ids);
     failures.forgetSettled();
     return areOpen;
+  }
+
+  /** Whether the replica on this node, or its absence, may differ from the catalog's intention. */
+  private boolean isUnsettled(int id) {
+    CatalogState state = view.catalog();
+    CatalogGroup row = state.group(id);
+    Group group = view.local(id);
+    if (tasks.isBusy(id)) {
+      return true;
+    } else if (row == null) {
+      return state.isManaged(id) && groups.contains(id);
+    } else if (group == null) {
+      return CatalogState.holds(row, view.self())
+          || groups.contains(id)
+          || row.getFailedList().contains(view.self());
+    }
+    return id == Catalog.GROUP
+        || !CatalogState.holds(row, view.self())
+        || row.hasMove()
+        || row.getFormerCount() > 0
+        || group.view().membership().version() > row.getVersion()
+        || group.life().view().needsMachines();
   }
 
   private void check(CatalogState state, int id, long now) {

@@ -31,6 +31,7 @@ public final class Oracle {
   private final BiFunction<Integer, SortedSet<Integer>, GroupOracle> create;
   private final Figures figures;
   private final Trace trace;
+  private final Judge judge;
 
   /** The managed groups with higher ids begin with copies, and are not observed. */
   private int lastObserved = Integer.MAX_VALUE;
@@ -48,6 +49,7 @@ public final class Oracle {
       Trace trace,
       Scheduler scheduler) {
     this.figures = figures;
+    this.judge = judge;
     this.trace = trace;
     this.create =
         (group, members) ->
@@ -223,6 +225,16 @@ public final class Oracle {
           trace.line(host.id(), "[%d] restored at %d", group, instance);
           group(group).restored(group(group).observed(host), instance);
         }
+      }
+
+      @Override
+      public void missed(String list, int group) {
+        judge.fail(
+            "each change that causes work is published",
+            "host %d: the audit has found work for the %s in group %d",
+            host.id(),
+            list,
+            group);
       }
 
       @Override

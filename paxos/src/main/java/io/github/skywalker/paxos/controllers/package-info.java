@@ -1,0 +1,12 @@
+/**
+ * Lets the work of a controller follow the changes of groups, and not their number.
+ *
+ * <p>Replicas, the catalog and the heartbeats publish the ids of groups in the {@link
+ * io.github.skywalker.paxos.controllers.ChangedGroups} of their node. A controller has a {@link
+ * io.github.skywalker.paxos.controllers.WorkList} with one condition, and visits only the groups
+ * that meet it.
+ */
+@NullMarked
+package io.github.skywalker.paxos.controllers;
+
+import org.jspecify.annotations.NullMarked;
