@@ -202,9 +202,7 @@ public final class CheckpointScheduler {
     // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
     if ((due && !life.get().isInDispute()) || spaceNeeded || !asked.isEmpty()) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
-      if (life.get().isInDispute()) {
-        hint.writeSoon(); // A start deletes the log below a checkpoint above the hint. Rule C4.
-      }
+
       if (point != null) {
         take(point.image, point.lastChecksum);
       }
