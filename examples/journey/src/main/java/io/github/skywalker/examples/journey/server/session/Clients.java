@@ -151,6 +151,11 @@ public final class Clients {
     all().forEach(ClientState::close);
   }
 
+  /** Closes all connections, except those whose last command is JOURNEY. */
+  public void closeAllButOperators() {
+    all().stream().filter(client -> !client.isOperator()).forEach(ClientState::close);
+  }
+
   /** Closes the connections that may hold an abandoned write. */
   public void closeWriters() {
     all().stream()
