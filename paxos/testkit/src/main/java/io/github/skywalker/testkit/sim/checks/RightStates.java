@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * opinion. A state that is only kept for inspection is no copy.
  *
  * <p>The nodes cannot protect a state from a loss of data that shows no sign. So the last copy may
- * go while a bug has made a wrong state, no digests have differed, and no running replica waits at
- * a command. The manual has this limit.
+ * go while a bug has made a wrong state, no digests have differed, and no replica waits at a
+ * command. The manual has this limit.
  */
 @NullMarked
 public final class RightStates {
@@ -54,9 +54,6 @@ public final class RightStates {
 
   /** The instance at which a machine of each host has thrown, until the host has passed it. */
   private final Map<Host, Long> thrownAt = new HashMap<>();
-
-  /** The hosts in whose present process a machine has thrown. */
-  private final Set<Host> waiting = new HashSet<>();
 
   /** The hosts that a decision, a skip or damage allows to pass a command by a checkpoint. */
   private final Set<Host> mayPass = new HashSet<>();
@@ -122,7 +119,7 @@ public final class RightStates {
   /** Notes that the process of a host is about to end. */
   public void stopping(Host host) {
     check();
-    waiting.remove(host);
+
     stoppedLogs.put(host, commands.stream().filter(each -> hasLogged(host, each)).toList());
   }
 
@@ -163,7 +160,6 @@ public final class RightStates {
     script.fabric.figures().count("machines that threw");
     commands.add(instance);
     thrownAt.put(host, instance);
-    waiting.add(host);
   }
 
   void executed(Host host, State state) {
@@ -211,10 +207,9 @@ public final class RightStates {
 
   /* The copies. */
 
-  /** Whether digests have differed, or a running replica waits at a command. */
+  /** Whether digests have differed, or a replica waits at a command. */
   public boolean hasSign() {
-    return waiting.stream().anyMatch(thrownAt::containsKey)
-        || script.fabric.figures().of(DIFFERENCES) > earlierDifferences;
+    return !thrownAt.isEmpty() || script.fabric.figures().of(DIFFERENCES) > earlierDifferences;
   }
 
   /** Whether the last copy is gone. */

@@ -124,9 +124,7 @@ final class BugsRun {
       script.pass(script.swarm.leaseNanos / WRITES_PER_LEASE);
       states.check();
       cluster.endIfFailed();
-      if (states.isLost()) {
-        cluster.end();
-      }
+      cluster.endIf(states.isLost());
       for (Host host : members(report -> report.state() == State.ENDED)) {
         cluster.require(false, "a faulty machine costs no vote", "%s", report(host));
       }
@@ -214,7 +212,7 @@ final class BugsRun {
       victims.forEach(kind == Bug.values().length ? this::hang : this::damage);
       return;
     }
-    Bug next = Bug.values()[kind];
+    Bug next = List.of(Bug.values()).get(kind);
     bug = next;
     victims.forEach(host -> note(host, "gets the bug " + next));
     states.strike(next, victims, lastRow + 1);

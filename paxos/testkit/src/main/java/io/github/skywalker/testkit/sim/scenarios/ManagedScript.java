@@ -180,15 +180,15 @@ final class ManagedScript {
     private static final long serialVersionUID = 1L;
   }
 
-  /** Leaves out the rest of the script. */
-  void end() {
-    throw new Ended();
+  /** Leaves out the rest of the script, if a condition holds. */
+  void endIf(boolean condition) {
+    if (condition) {
+      throw new Ended();
+    }
   }
 
   void endIfFailed() {
-    if (script.hasFailed()) {
-      throw new Ended();
-    }
+    endIf(script.hasFailed());
   }
 
   void require(boolean holds, String invariant, String format, Object... arguments) {
