@@ -114,8 +114,7 @@ class ReconnectTest {
   }
 
   private static boolean reports(LogLines lines, Member peer, String reason) {
-    return lines.texts().stream()
-        .anyMatch(line -> line.startsWith("Node " + peer + " ") && line.contains(reason));
+    return lines.count("INFO Node " + peer + " ", reason) > 0;
   }
 
   @Test

@@ -17,6 +17,10 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Ready;
+import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +30,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,27 +112,25 @@ final class ManagedFaultsTest {
 
   @Test
   void aReplacedReplicaThatHasHaltedCanBeOpenedAsANodeOfItsOwn() throws IOException {
-    AtomicReference<Object> faulty = new AtomicReference<>();
-    cluster.managedOptions =
-        managed -> // The first node that executes the command fails in each attempt.
-        managed
-                .replaceAfter(Duration.ofSeconds(3))
-                .groupType(
-                    "flaky",
-                    group ->
-                        group.machine(
-                            execution -> {
-                              if (text(execution.copyValue()).equals("fatal")
-                                  && managed.equals(
-                                      faulty.updateAndGet(
-                                          first -> first == null ? managed : first))) {
-                                throw new IllegalStateException("Fails on one node");
-                              }
-                              return null;
-                            }));
-    int group = cluster.startFirst(4).catalog(0).createGroup("a", "flaky", 3).join();
+    AtomicInteger faulty = new AtomicInteger(-1);
+    cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofSeconds(3));
+    cluster.probe =
+        new Probe() {
+          @Override
+          public void stepped(int id, Replica replica, Event event, Ready ready) {
+            if (faulty.compareAndSet(id, -1)) {
+              throw new IllegalStateException("A step fails on one node");
+            }
+          }
+        };
+    IntStream.range(0, 4).forEach(place -> cluster.worlds.put(place, new HookedWorld()));
+    int group = cluster.startFirst(4).catalog(0).createGroup("a", TYPE, 3).join();
     append(cluster.node(0), group, "old");
-    append(cluster.node(0), group, "fatal");
+    append(cluster.node(0), group, "last");
+    Node victim = cluster.node(holderOf("a"));
+    victim.readBarrier(group, ReadConsistency.LINEARIZABLE).join();
+    faulty.set(group);
+    var unused = victim.control().local().retireMaster(group);
 
     int sick =
         Wait.seconds(60)
@@ -159,7 +161,7 @@ final class ManagedFaultsTest {
     try (Node node = TestBed.current().start(options)) {
       node.ready().join();
       assertEquals(
-          "old,fatal", text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+          "old,last", text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
     }
   }
 
