@@ -141,6 +141,18 @@ final class DisputeTest {
   }
 
   @Test
+  void theBackupOfAWaitingReplicaHasItsOwnState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      lab.throwing.add(2);
+      lab.write("bad", 1);
+      lab.write("x", 2);
+      lab.await(2, State.WAITING);
+      assertEquals(lab.cluster.id(2), lab.cluster.catalog(2).checkpoint(lab.group).join().nodeId());
+    }
+  }
+
+  @Test
   void aDecisionNeedsADisputeAndAMember() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       lab.write("x", 12);

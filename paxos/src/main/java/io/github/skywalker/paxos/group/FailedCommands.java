@@ -184,7 +184,8 @@ public final class FailedCommands {
       } else if (!hasMajorityFailed(failure, answers)) {
         end(
             Status.UNAVAILABLE,
-            "no majority of the members has failed at the command. Start more of them");
+            "no majority of the members has failed at the command. Start more of them. If a"
+                + " majority has executed it, deploy a machine that executes it too");
       } else if (view.chosenUpTo() >= next) {
         // The entry could no longer count, and would take the instance that another call needs.
         repeat("other values are chosen in the group");
@@ -298,7 +299,7 @@ public final class FailedCommands {
 
   /**
    * Returns the last instance for a backup of a group that waits at a command. No replica of a
-   * majority has acknowledged a later one.
+   * majority has acknowledged a later one. In a dispute, each state can be backed up.
    */
   public CompletableFuture<Long> lastForBackup() {
     CompletableFuture<Long> result = new CompletableFuture<>();
@@ -308,8 +309,9 @@ public final class FailedCommands {
           long readable = group.readableUpTo();
           if (failure != null
               && readable >= failure.instance()
-              && hasMajorityFailed(failure, answers)
-              && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())) {
+              && (life.view().isInDispute()
+                  || (hasMajorityFailed(failure, answers)
+                      && !ReplicaSurvey.read(answers).hasExecuted(failure.instance())))) {
             context.callbacks().execute(() -> result.complete(readable));
           } else {
             NodeException refusal =

@@ -68,8 +68,8 @@ final class CommandWait {
     return executor == 0
         ? reason
         : describeDifference()
-            + ". This replica keeps its state. Remove the cause on this node, or give it the other"
-            + " state with \"skywalker resolve-dispute "
+            + ". Either state may be the wrong one. Remove the cause; only if that node is right,"
+            + " take its state with \"skywalker resolve-dispute "
             + failure.group()
             + " "
             + executor

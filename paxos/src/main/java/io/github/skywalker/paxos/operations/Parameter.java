@@ -115,8 +115,8 @@ public record Parameter(
   static final Parameter DOWN =
       new Parameter(
           "down",
-          "the ids of members that are down, with commas: your word that they have not executed the"
-              + " command",
+          "the ids of members that are down, with commas; one that has executed the command"
+              + " discards that state",
           Kind.TEXT,
           true,
           word -> {
