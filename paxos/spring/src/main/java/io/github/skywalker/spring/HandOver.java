@@ -3,6 +3,7 @@ package io.github.skywalker.spring;
 import io.github.skywalker.coordination.Coordination;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -18,6 +19,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /**
@@ -36,15 +38,17 @@ final class HandOver implements SmartLifecycle, ApplicationListener<ContextClose
 
   private final ConfigurableApplicationContext context;
   private final JobLocks jobLocks;
+  private final JobThreads jobThreads;
   private final Duration grace;
   private volatile boolean isRunning;
 
   /** The time at which the context has begun to close; null before. */
   private volatile @Nullable Long closingSince;
 
-  HandOver(ConfigurableApplicationContext context, JobLocks jobLocks) {
+  HandOver(ConfigurableApplicationContext context, JobLocks jobLocks, JobThreads jobThreads) {
     this.context = context;
     this.jobLocks = jobLocks;
+    this.jobThreads = jobThreads;
     this.grace =
         Binder.get(context.getEnvironment())
             .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
@@ -89,19 +93,29 @@ final class HandOver implements SmartLifecycle, ApplicationListener<ContextClose
     isRunning = false;
     Map<String, Executor> executors = existing(Executor.class);
     BooleanSupplier arePoolsIdle = Pools.idleness(executors.values());
+    List<ScheduledTask> tasks =
+        existing(ScheduledTaskHolder.class).values().stream()
+            .flatMap(holder -> holder.getScheduledTasks().stream())
+            .distinct()
+            .toList();
+    BooleanSupplier areTasksIdle = Pools.idlenessOfTasks(tasks);
+    Thread closer = Thread.currentThread();
+    // Scheduled tasks come first, because they pass work to the executors.
+    BooleanSupplier isIdle =
+        () ->
+            areTasksIdle.getAsBoolean()
+                && arePoolsIdle.getAsBoolean()
+                && jobThreads.areIdleBesides(closer);
     Long since = closingSince;
     if (since == null) {
-      suspend(grace, arePoolsIdle);
+      suspend(grace, isIdle);
       return;
     }
     // With await-termination, the scheduler would go on starting jobs.
-    for (ScheduledTaskHolder holder : existing(ScheduledTaskHolder.class).values()) {
-      holder.getScheduledTasks().forEach(task -> task.cancel(false));
-    }
-    Thread closer = Thread.currentThread();
+    tasks.forEach(task -> task.cancel(false));
     suspend(
         grace.minusNanos(System.nanoTime() - since),
-        () -> arePoolsIdle.getAsBoolean() && jobLocks.closeIfUnused(closer));
+        () -> isIdle.getAsBoolean() && jobLocks.closeIfUnused(closer));
     existing(Coordination.class)
         .forEach(
             (name, coordination) -> {

@@ -9,6 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.TaskExecutionOutcome;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
 /** Tells whether the pools of an application that stops still run jobs. */
 final class Pools {
@@ -18,6 +21,22 @@ final class Pools {
   static BooleanSupplier idleness(Collection<Executor> executors) {
     List<BooleanSupplier> all = executors.stream().map(Pools::idlenessOf).toList();
     return () -> all.stream().allMatch(BooleanSupplier::getAsBoolean);
+  }
+
+  /**
+   * Returns the condition that none of these tasks runs, other than the calling one. Their
+   * scheduler need not be a bean.
+   */
+  static BooleanSupplier idlenessOfTasks(List<ScheduledTask> tasks) {
+    String runner = ScheduledMethodRunnable.class.getName();
+    boolean isCalledByTask =
+        StackWalker.getInstance()
+            .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(runner)));
+    return () -> tasks.stream().filter(Pools::isRunning).count() <= (isCalledByTask ? 1 : 0);
+  }
+
+  private static boolean isRunning(ScheduledTask task) {
+    return task.getTask().getLastExecutionOutcome().status() == TaskExecutionOutcome.Status.STARTED;
   }
 
   private static BooleanSupplier idlenessOf(Executor executor) {

@@ -63,11 +63,17 @@ public final class SkywalkerAutoConfiguration {
     return new JobLocks();
   }
 
+  @Bean
+  static JobThreads skywalkerJobThreads(ConfigurableEnvironment environment) {
+    return new JobThreads(environment);
+  }
+
   /** The dependency starts the node also if beans are lazy. */
   @Bean
   @DependsOn(COORDINATION)
-  HandOver skywalkerHandOver(ConfigurableApplicationContext context, JobLocks jobs) {
-    return new HandOver(context, jobs);
+  HandOver skywalkerHandOver(
+      ConfigurableApplicationContext context, JobLocks jobs, JobThreads threads) {
+    return new HandOver(context, jobs, threads);
   }
 
   @Configuration(proxyBeanMethods = false)

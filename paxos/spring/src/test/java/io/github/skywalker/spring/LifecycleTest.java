@@ -1,6 +1,8 @@
 package io.github.skywalker.spring;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,8 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /** Stops, starts and closes an application. */
 @Tag("extended")
@@ -102,6 +109,77 @@ class LifecycleTest {
         end.await();
       }
     }
+  }
+
+  static class OwnScheduler extends Job implements SchedulingConfigurer, AutoCloseable {
+    private final ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+
+    OwnScheduler(Coordination coordination) {
+      super(coordination);
+    }
+
+    @Override
+    public void configureTasks(ScheduledTaskRegistrar registrar) {
+      scheduler.initialize();
+      registrar.setTaskScheduler(scheduler);
+    }
+
+    @Override
+    public void close() {
+      scheduler.shutdown();
+    }
+  }
+
+  @Test
+  void aJobKeepsItsTermOnASchedulerThatIsNoBean() throws Exception {
+    ConfigurableApplicationContext context = instances.start(List.of(), OwnScheduler.class);
+    Job job = context.getBean(Job.class);
+    assertTrue(job.running.await(30, SECONDS));
+    assertTermLastsUntil(job.end::countDown, job.candidacy, context);
+  }
+
+  static class OwnExecutor {
+    @Bean
+    Executor own() {
+      return new SimpleAsyncTaskExecutor();
+    }
+  }
+
+  /** The executor of Spring Boot has virtual threads from Java 21 on, and is a pool before. */
+  @ParameterizedTest
+  @ValueSource(strings = {"own", "applicationTaskExecutor"})
+  void aJobThatWasPassedToAnExecutorKeepsTheTerm(String bean) throws Exception {
+    ConfigurableApplicationContext context =
+        instances.start(
+            List.of("spring.threads.virtual.enabled=true", "spring.task.execution.mode=force"),
+            OwnExecutor.class);
+    Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
+    Await.seconds(30).until(() -> candidacy.leadership().isPresent());
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    context
+        .getBean(bean, Executor.class)
+        .execute(
+            () -> {
+              thread.complete(Thread.currentThread().toString());
+              end.join();
+            });
+    boolean isVirtual = thread.get(30, SECONDS).startsWith("Virtual");
+    assertTermLastsUntil(() -> end.complete(null), candidacy, context);
+    assertEquals(!bean.equals("own") && Runtime.version().feature() >= 21, isVirtual);
+  }
+
+  private static void assertTermLastsUntil(
+      Runnable endJob, Candidacy candidacy, ConfigurableApplicationContext context)
+      throws Exception {
+    CountDownLatch lost = new CountDownLatch(1);
+    candidacy.leadership().orElseThrow().onLoss(lost::countDown);
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+    boolean isLostEarly = lost.await(2, SECONDS);
+    endJob.run();
+    closed.get(20, SECONDS);
+    assertFalse(isLostEarly);
+    assertTrue(lost.await(20, SECONDS));
   }
 
   @Test
