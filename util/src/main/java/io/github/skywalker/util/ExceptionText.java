@@ -1,6 +1,8 @@
 package io.github.skywalker.util;
 
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,6 +19,13 @@ public final class ExceptionText {
 
   private static final Pattern QUOTATION =
       Pattern.compile("\\[\\[\\t([^\\s:\\[\\]]+): ([^\\n]*?)\\]\\](?!\\])");
+
+  /** Java and native libraries pass these errors of the system on only as text. */
+  private static final Pattern SHORTAGE =
+      Pattern.compile(
+          "Too many open files|Cannot allocate memory|Out of memory|Permission denied"
+              + "|Operation not permitted|Resource temporarily unavailable|Access is denied"
+              + "|AccessDeniedException|NoDescriptorException");
 
   private ExceptionText() {}
 
@@ -74,11 +83,12 @@ public final class ExceptionText {
     return QUOTATION
         .matcher(text)
         .replaceAll(
-            found ->
-                "$1"
-                    + ProcessShortage.namedIn(found.group(2))
-                        .map(words -> " (" + words + ")")
-                        .orElse(""));
+            found -> "$1" + shortageIn(found.group(2)).map(words -> " (" + words + ")").orElse(""));
+  }
+
+  /** Returns the words of a message that name a shortage. They contain no data of users. */
+  static Optional<String> shortageIn(String message) {
+    return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
   }
 
   /** Removes the marks from a text. */
