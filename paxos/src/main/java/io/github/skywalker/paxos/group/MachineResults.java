@@ -211,7 +211,9 @@ final class MachineResults implements ApplyListener {
     MachineFailure last = life.view().failure();
     boolean isLogged = last != null && last.describe().equals(failure.describe());
     noteFailure(failure.instance(), isLogged ? null : failure.thrown());
-    life.stepAtOnce(new LifeEvent.MachineFailed(failure)); // Its callers get the reason next.
+    // Its callers get the reason next.
+    life.stepAtOnce(
+        new LifeEvent.MachineFailed(failure, DamagedStateException.isCauseOf(failure.thrown())));
   }
 
   private void noteFailure(long instance, @Nullable Throwable fault) {

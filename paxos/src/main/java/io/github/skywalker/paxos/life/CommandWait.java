@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.life;
 
-import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.machine.MachineFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +18,7 @@ final class CommandWait {
   private MachineFailure failure;
   private final long since;
   private String reason;
+  private boolean provesDamage;
 
   /** The first node that has reported that it has executed the instance; 0 if none has. */
   private int executor;
@@ -29,7 +29,8 @@ final class CommandWait {
   private boolean isConfirmed;
   private boolean failsOnMajority;
 
-  CommandWait(MachineFailure failure, Situation now) {
+  CommandWait(MachineFailure failure, boolean provesDamage, Situation now) {
+    this.provesDamage = provesDamage;
     this.failure = failure;
     this.since = now.nanos();
     this.reason = failure.describe() + advice(failure, now.hasFormat());
@@ -55,7 +56,8 @@ final class CommandWait {
   }
 
   /** Notes that an attempt has failed at the same instance, perhaps for another cause. */
-  void failedAgain(MachineFailure next) {
+  void failedAgain(MachineFailure next, boolean isProof) {
+    provesDamage = isProof;
     failure = next;
     reason = next.describe() + advice(next, true);
   }
@@ -116,7 +118,7 @@ final class CommandWait {
 
   /** Returns whether the machine has proof that its files are damaged. Rule H2. */
   boolean provesDamage() {
-    return failure.thrown() != null && DamagedStateException.isCauseOf(failure.thrown());
+    return provesDamage;
   }
 
   String describeDifference() {

@@ -225,9 +225,9 @@ public final class Life {
     /* Faults. */
 
     @Override
-    public void machineFailed(MachineFailure thrown) {
+    public void machineFailed(MachineFailure thrown, boolean provesDamage) {
       if (isAt(Step.LOADING) && wait != null && thrown.instance() <= wait.failure().instance()) {
-        failedAgain(thrown, thrown.instance() == wait.failure().instance());
+        failedAgain(thrown, provesDamage, thrown.instance() == wait.failure().instance());
         return;
       }
       if (isAt(Step.LOADING)) {
@@ -240,7 +240,7 @@ public final class Life {
       }
       failure = thrown;
       failedAt = now.nanos();
-      wait = new CommandWait(thrown, now);
+      wait = new CommandWait(thrown, provesDamage, now);
       if (!now.hasFormat()) { // Rule K1.
         end(wait.reason());
         return;
@@ -255,12 +255,12 @@ public final class Life {
       proceed();
     }
 
-    private void failedAgain(MachineFailure thrown, boolean isSameInstance) {
+    private void failedAgain(MachineFailure thrown, boolean provesDamage, boolean isSameInstance) {
       Rebuild attempts = Objects.requireNonNull(rebuild);
       attempts.spoil();
       if (isSameInstance) {
         failure = thrown;
-        Objects.requireNonNull(wait).failedAgain(thrown);
+        Objects.requireNonNull(wait).failedAgain(thrown, provesDamage);
         setback = null;
         attempts.pause(backoff.next());
         proceed();
@@ -292,7 +292,7 @@ public final class Life {
     @Override
     public void stateUnavailable(MachineFailure cause) {
       if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
-        machineFailed(cause);
+        machineFailed(cause, false);
       } else {
         applyFailed(cause.describe());
       }

@@ -35,11 +35,15 @@ public sealed interface LifeEvent {
     }
   }
 
-  /** A call of a machine has thrown an exception. */
-  record MachineFailed(MachineFailure failure) implements LifeEvent {
+  /**
+   * A call of a machine has thrown an exception.
+   *
+   * @param provesDamage whether the exception shows that files of the machine are damaged
+   */
+  record MachineFailed(MachineFailure failure, boolean provesDamage) implements LifeEvent {
     @Override
     public void to(Handler handler) {
-      handler.machineFailed(failure);
+      handler.machineFailed(failure, provesDamage);
     }
   }
 
@@ -210,7 +214,7 @@ public sealed interface LifeEvent {
 
     void votingChanged(VotingChanged event);
 
-    void machineFailed(MachineFailure failure);
+    void machineFailed(MachineFailure failure, boolean provesDamage);
 
     void applyFailed(String reason);
 

@@ -31,7 +31,8 @@ final class LifeTest {
   private static final Answer FAILED =
       new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false);
   private static final LifeEvent THROWS =
-      new LifeEvent.MachineFailed(new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()));
+      new LifeEvent.MachineFailed(
+          new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
   private static final LifeEvent DAMAGE =
       new LifeEvent.FaultFound(StateFault.ofFile("table", "rotten"));
   private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
@@ -171,7 +172,7 @@ final class LifeTest {
 
   private static LifeEvent thrown(long instance, Throwable cause) {
     return new LifeEvent.MachineFailed(
-        new MachineFailure(7, instance, 1001, "bug", cause, List.of()));
+        new MachineFailure(7, instance, 1001, "bug", cause, List.of()), cause != null);
   }
 
   @Test
