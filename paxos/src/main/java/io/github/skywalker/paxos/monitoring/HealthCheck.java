@@ -6,6 +6,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
@@ -206,11 +207,17 @@ public final class HealthCheck {
   /**
    * Whether a command has just failed, and the peers may not have reported their failures yet.
    * Without this delay, all members would be unfit at once. A node that has never been fit gets no
-   * delay, because its release may be the cause.
+   * delay, because its release may be the cause. Nor does a command of the replayed log.
    */
   private boolean awaitsPeers(ReadOnlyGroup group) {
     LifeView life = group.life();
-    return hasBeenFit && life.isWaiting() && clock.nanos() - life.failedAt() < REPORT_NANOS;
+    MachineFailure failure = life.failure();
+    boolean isNewCommand =
+        life.hasStarted() && failure != null && failure.instance() > life.replayUpTo();
+    return hasBeenFit
+        && isNewCommand
+        && life.isWaiting()
+        && clock.nanos() - life.failedAt() < REPORT_NANOS;
   }
 
   /**
