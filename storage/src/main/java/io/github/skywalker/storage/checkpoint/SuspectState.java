@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The last checkpoint of a state that a repair has replaced, in the directory {@code suspect} of
  * its group. The node never reads it: it is kept for an operator, until the next repair or until
- * the disk is short of space. Its files are hard links, and are not synced. Rule H4.
+ * the disk is short of space. Its files are hard links. Rule H4.
  *
  * <p>Thread: as for {@link GroupCheckpoints}.
  */
@@ -50,6 +50,7 @@ public final class SuspectState {
       delete();
       exists = true;
       if (linkTree(checkpoints.directoryOf(instance), directory)) {
+        disk.syncDirectory(checkpoints.directory());
         log.warn(
             "Group {}: the checkpoint of instance {} is kept in {}. Inspect it, and then delete"
                 + " it.",
@@ -85,6 +86,7 @@ public final class SuspectState {
         return false;
       }
     }
+    disk.syncDirectory(to);
     return true;
   }
 
