@@ -11,7 +11,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Write;
-import io.github.skywalker.paxos.stages.ManagedRegistry;
+import io.github.skywalker.paxos.node.ManagedRegistry;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.MemoryLogStore;
 import java.io.IOException;

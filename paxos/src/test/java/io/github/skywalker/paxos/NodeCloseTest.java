@@ -15,7 +15,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.stages.NodeShutdown;
+import io.github.skywalker.paxos.node.NodeShutdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.admission.OwnExclusion;
+import io.github.skywalker.paxos.cluster.OwnExclusion;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.util.FreePorts;

@@ -4,7 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.admission.AddressWarnings;
+import io.github.skywalker.paxos.cluster.AddressWarnings;
 import java.util.ArrayList;
 import java.util.List;
 

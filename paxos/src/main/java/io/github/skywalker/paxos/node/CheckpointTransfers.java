@@ -1,0 +1,147 @@
+package io.github.skywalker.paxos.node;
+
+import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.proto.CheckpointOffer;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.PieceWanted;
+import io.github.skywalker.util.RunLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Passes the messages of checkpoint transfers to the sender or the fetcher of their group. It
+ * bounds the number of messages that wait, and of checkpoints that are received at the same time.
+ *
+ * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
+ */
+final class CheckpointTransfers {
+
+  /** The number of messages that may wait. Others are dropped, and the receiver asks again. */
+  private static final int MAX_WAITING = 1024;
+
+  /** The size of the pieces that may wait. */
+  private static final int MAX_WAITING_BYTES = 64 << 20;
+
+  /** The number of checkpoints of which pieces are requested at the same time. */
+  private static final int MAX_FETCHING = 4;
+
+  private final RunLoop loop;
+  private final TransferRate pace;
+  private final Iterable<Group> groups;
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  /** The requests that are not answered yet, so that a repeated request is answered only once. */
+  private final Set<PieceRequest> requests = ConcurrentHashMap.newKeySet();
+
+  private record PieceRequest(int group, int node, PieceWanted wanted) {}
+
+  private record Offer(int node, CheckpointOffer offer) {}
+
+  /** An offer for each group that waits for the end of another transfer, oldest first. */
+  private final Map<Group, Offer> postponed = new LinkedHashMap<>();
+
+  /**
+   * The node that has sent the last piece. Its offers are preferred: its window is open already.
+   */
+  private int lastSender;
+
+  /**
+   * Creates the transfers of a node.
+   *
+   * @param pace runs the tasks that send pieces, within the limit of bytes per second
+   * @param groups a view of the groups that are open on the node
+   */
+  CheckpointTransfers(RunLoop loop, TransferRate pace, Iterable<Group> groups) {
+    this.loop = loop;
+    this.pace = pace;
+    this.groups = groups;
+  }
+
+  /** Receives a message from another node. Thread: any. */
+  void received(Group group, int from, Envelope message) {
+    GroupCheckpointing checkpointing = group.checkpointing();
+    if (checkpointing == null) {
+      return;
+    }
+    if (waiting.incrementAndGet() > MAX_WAITING || waitingBytes.get() > MAX_WAITING_BYTES) {
+      waiting.decrementAndGet();
+      return;
+    }
+    if (message.hasPieceWanted()) {
+      PieceRequest request = new PieceRequest(group.id(), from, message.getPieceWanted());
+      if (!requests.add(request)) {
+        waiting.decrementAndGet();
+        return;
+      }
+      pace.execute(
+          () -> {
+            waiting.decrementAndGet();
+            requests.remove(request);
+            pace.sent(checkpointing.sending().wanted(from, message.getPieceWanted()));
+          });
+    } else {
+      int bytes = message.getPiece().getData().size();
+      waitingBytes.addAndGet(bytes);
+      loop.execute(
+          () -> {
+            waiting.decrementAndGet();
+            waitingBytes.addAndGet(-bytes);
+            pass(group, checkpointing.fetching(), from, message);
+          });
+    }
+  }
+
+  private void pass(Group group, CheckpointFetcher fetching, int from, Envelope message) {
+    boolean wasActive = fetching.isActive();
+    if (message.hasPiece()) {
+      lastSender = from;
+      fetching.arrived(from, message.getPiece());
+    } else if (message.hasCheckpointGone()) {
+      fetching.gone(from, message.getCheckpointGone().getName());
+    } else if (message.hasCheckpointWanted()) {
+      group.offerCheckpoint(from, message.getCheckpointWanted().getInstance());
+    } else if (wasActive || hasRoom()) {
+      postponed.remove(group);
+      fetching.offered(from, message.getCheckpointOffer());
+    } else {
+      postponed.merge(
+          group,
+          new Offer(from, message.getCheckpointOffer()),
+          (earlier, later) ->
+              earlier.node == lastSender && later.node != lastSender ? earlier : later);
+    }
+    if (wasActive && !fetching.isActive()) {
+      beginPostponed();
+    }
+  }
+
+  /** Begins the next transfer now, so that the link is not idle until its group asks again. */
+  private void beginPostponed() {
+    while (!postponed.isEmpty() && hasRoom()) {
+      Group group = postponed.keySet().iterator().next();
+      Offer next = Objects.requireNonNull(postponed.remove(group));
+      if (group.view().participation() != Participation.ENDED) {
+        Objects.requireNonNull(group.checkpointing()).fetching().offered(next.node, next.offer);
+      }
+    }
+  }
+
+  private boolean hasRoom() {
+    int active = 0;
+    for (Group group : groups) {
+      GroupCheckpointing checkpointing = group.checkpointing();
+      active += checkpointing != null && checkpointing.fetching().isActive() ? 1 : 0;
+    }
+    return active < MAX_FETCHING;
+  }
+}

@@ -1,0 +1,426 @@
+package io.github.skywalker.paxos.node;
+
+import com.google.common.collect.Collections2;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.machine.feed.FullTargets;
+import io.github.skywalker.network.Flow;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.cluster.PeerDirectory;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.FastFailover;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.masters.TieBreaker;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.Mailbox;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Heartbeat;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.ThreadSafeQueue;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends and answers the heartbeats of the node, for all its groups together. When grants of leases
+ * begin or end, it wakes the groups that they may concern.
+ *
+ * <p>Thread: the heartbeat loop, which is one of the group loops, unless a method says otherwise.
+ */
+final class HeartbeatLoop {
+
+  /** The first pause before a newly connected node that has granted nothing is asked again. */
+  private static final long FIRST_PAUSE_NANOS = 10_000_000;
+
+  private final int self;
+  private final Heartbeats heartbeats;
+  private final Grants grants;
+  private final WallClocks clocks;
+  private final long periodNanos;
+  private final Loops loops;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Network network;
+  private final Map<Integer, Group> groups;
+  private final PeerDirectory peerDirectory;
+  private final PeerGroups peerGroups;
+  private final NodePeers peers;
+  private final LogStore log;
+  private final Runnable onBeat;
+  private final BooleanSupplier cannotOpen;
+  private final Map<Integer, Long> fetched;
+  private final VersionRaiser raiser;
+  private final IdleHints hints = new IdleHints();
+  private final TieBreaker tieBreaker;
+
+  /** The groups whose progress the next heartbeat reports. */
+  private final Queue<Group> changed = new ThreadSafeQueue<>();
+
+  /** The groups whose machines or callbacks may be running. Only these are watched. */
+  private final Set<Group> busy = new LinkedHashSet<>();
+
+  /** Fires when the next grant ends; null if no grant runs. */
+  private RunLoop.@Nullable Timer lapse;
+
+  private long lapseAt;
+
+  /** Whether the leaders were woken because new values now get a time (Rule T1). */
+  private boolean timeTold;
+
+  private boolean stopped;
+
+  /**
+   * Creates the loop of a node. It sends nothing before {@link #start}.
+   *
+   * @param groups a view of the groups that are open on the node
+   * @param onBeat runs after each heartbeat
+   * @param cannotOpen whether this node has failed to open some of its managed groups
+   * @param fetched a view of the mebibytes that groups have fetched of checkpoints, to be reported
+   */
+  HeartbeatLoop(
+      NodeResources resources,
+      NodePeers peers,
+      Map<Integer, Group> groups,
+      Runnable onBeat,
+      BooleanSupplier cannotOpen,
+      Map<Integer, Long> fetched,
+      TieBreaker tieBreaker) {
+    this.tieBreaker = tieBreaker;
+    this.self = resources.nodeId();
+    this.peers = peers;
+    this.heartbeats = peers.heartbeats;
+    this.grants = peers.grants;
+    this.clocks = peers.clocks;
+    this.network = peers.network;
+    this.peerDirectory = peers.directory;
+    this.peerGroups = peers.hosted;
+    this.periodNanos = resources.options().heartbeatPeriod().toNanos();
+    this.loops = resources.loops();
+    this.loop = loops.ofHeartbeats();
+    this.clock = resources.clock();
+    this.log = resources.storage().log();
+    this.groups = groups;
+    this.onBeat = onBeat;
+    this.cannotOpen = cannotOpen;
+    this.fetched = fetched;
+    this.raiser = new VersionRaiser(resources.nodeId(), groups);
+  }
+
+  /** Starts to send heartbeats. Thread: any. */
+  void start() {
+    loop.execute(
+        () -> {
+          beat();
+          long wait = grants.waitEnd(clock.nanos());
+          if (wait != Grants.NEVER) {
+            loop.at(wait, this::wakeGroups);
+          }
+        });
+  }
+
+  /** Sends and answers no heartbeat from now on. Thread: any. */
+  void stop() {
+    loop.execute(() -> stopped = true);
+  }
+
+  /**
+   * Tells the peers with the next heartbeat that a group has made progress, or that this node has
+   * begun or ceased to vote in it. Thread: any.
+   */
+  void progressed(Group group) {
+    if (group.heartbeats().markChanged()) {
+      changed.add(group);
+    }
+  }
+
+  private void beat() {
+    if (stopped) {
+      return;
+    }
+    collectChanges();
+    heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
+    if (!timeTold && clocks.isUsed()) {
+      timeTold = true;
+      wakeLeaders();
+    }
+    heartbeats.setTransfers(transfers());
+    onBeat.run();
+    raiser.check();
+    hints.beat();
+    tieBreaker.beat();
+    busy.removeIf(group -> !group.watch());
+    peerDirectory.askForLost(
+        Collections2.transform(groups.values(), Group::readOnly), clock.nanos());
+    long next = clock.nanos() + periodNanos;
+    loop.at(
+        next,
+        () -> {
+          heartbeats.timerFired(clock.nanos() - next);
+          beat();
+        });
+  }
+
+  private Heartbeats.Transfers transfers() {
+    Flow flow = network.flow();
+    long leaseAgo = clock.nanos() - heartbeats.leaseNanos();
+    if (flow.hasReceivedMuch(leaseAgo)) {
+      return Heartbeats.Transfers.RECEIVING;
+    }
+    long judged = leaseAgo - heartbeats.leaseNanos(); // Rule N2 counts the answers of two leases.
+    return flow.hasSentMuch(judged) || flow.hasReceivedMuch(judged)
+        ? Heartbeats.Transfers.DELAYING
+        : Heartbeats.Transfers.NONE;
+  }
+
+  private void send(int node, Heartbeats.Heartbeat beat) {
+    Envelope encoded =
+        HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
+    if (grants.isWitness(node)) {
+      encoded = HeartbeatCodec.withStored(encoded, beat);
+    }
+    encoded =
+        HeartbeatCodec.withSpace(
+            encoded, peers.fullDisks.spaceOf(self), peers.fullDisks.contentsOf(self));
+    FullTargets full = peers.shortages.fullTargets(self);
+    if (!full.isEmpty()) {
+      encoded = HeartbeatCodec.withFullTargets(encoded, full);
+    }
+    if (cannotOpen.getAsBoolean()) {
+      encoded = HeartbeatCodec.withCannotOpen(encoded);
+    }
+    if (!fetched.isEmpty()) {
+      encoded = HeartbeatCodec.withFetched(encoded, fetched);
+    }
+    if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
+      encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
+    }
+    network.sendFirst(node, peers.admission.addRefusals(encoded)); // Rule S1.
+  }
+
+  private void collectChanges() {
+    for (Group group = changed.poll(); group != null; group = changed.poll()) {
+      group.heartbeats().clearChanged();
+      GroupView view = group.view();
+      heartbeats.changed(
+          new Heartbeats.GroupProgress(
+              group.id(),
+              view.chosenUpTo(),
+              view.participation(),
+              group.newMachines().told(),
+              view.foundersHash(),
+              hosting(group, view),
+              group.readOnly().hasFastFailover(),
+              group.versions().report(),
+              group.life().view().stopReason() != null || group.readOnly().hangs(),
+              group.copies().own().condition(),
+              group.storedUpTo()));
+      busy.add(group);
+      raiser.changed(group);
+      hints.progressed(group);
+    }
+  }
+
+  private Hosting hosting(Group group, GroupView view) {
+    if (!groups.containsKey(group.id())) {
+      return Hosting.REMOVED;
+    }
+    return view.prepared().isZero() ? Hosting.OPEN : Hosting.LEADING;
+  }
+
+  /** Called when a node was connected. Thread: any. */
+  void connected(int node) {
+    loop.execute(
+        () -> {
+          heartbeats.connected(node, clock.nanos());
+          peerGroups.connected(node);
+          askForGrant(node, FIRST_PAUSE_NANOS);
+        });
+  }
+
+  /**
+   * Sends extra heartbeats to a newly connected node until it has granted a lease. Its answers are
+   * lost until its own connection to this node is open. The pause doubles each time. When it
+   * reaches the heartbeat period, the regular heartbeats are enough.
+   */
+  private void askForGrant(int node, long pause) {
+    if (stopped) {
+      return;
+    }
+    collectChanges();
+    Heartbeats.Heartbeat beat = heartbeats.beat(node, clock.nanos());
+    if (beat == null) {
+      return; // The node is no longer connected.
+    }
+    send(node, beat);
+    if (pause < periodNanos) {
+      loop.at(
+          clock.nanos() + pause,
+          () -> {
+            if (!grants.holds(node, clock.nanos())) {
+              askForGrant(node, 2 * pause);
+            }
+          });
+    }
+  }
+
+  /** Called when a node is no longer connected. Thread: any. */
+  void disconnected(int node) {
+    loop.execute(
+        () -> {
+          heartbeats.disconnected(node, clock.nanos());
+          loop.at(
+              clock.nanos() + FastFailover.graceNanos(heartbeats.leaseNanos()),
+              () -> wakeGroupsOf(node));
+          peerGroups.disconnected(node);
+          groups.values().forEach(group -> group.newMachines().disconnected(node));
+        });
+  }
+
+  /** Receives a heartbeat of another node. Thread: any. */
+  void receivedHeartbeat(int from, int fromBoot, Envelope message)
+      throws MessageCodec.MalformedMessageException {
+    long cost = Mailbox.cost(message);
+    Heartbeats.Heartbeat heartbeat = HeartbeatCodec.read(message.getHeartbeat());
+    Heartbeat encoded = message.getHeartbeat();
+    loops
+        .mailboxOfHeartbeats()
+        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, encoded));
+  }
+
+  /** Receives the answer to a heartbeat. Thread: any. */
+  void receivedGrant(int from, int fromBoot, Envelope message)
+      throws MessageCodec.MalformedMessageException {
+    long cost = Mailbox.cost(message);
+    Heartbeats.Grant grant = HeartbeatCodec.read(message.getGrant());
+    loops
+        .mailboxOfHeartbeats()
+        .offerFirst(
+            from,
+            cost,
+            () -> {
+              if (heartbeats.granted(from, grant, clock.nanos())) {
+                wakeLeaders();
+              }
+              setLapseTimer();
+            });
+  }
+
+  private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat, Heartbeat encoded) {
+    if (stopped) {
+      return;
+    }
+    boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
+    peerGroups.heard(
+        from,
+        fromBoot,
+        heartbeat,
+        isNew,
+        clock.nanos()); // Before the grant, which the health check reads first.
+    peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
+    peerGroups.setFetched(from, fromBoot, encoded.getFetchedMebibytesMap());
+    Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
+    if (grant == null) {
+      return;
+    }
+    network.sendFirst(from, HeartbeatCodec.write(grant));
+    setLapseTimer();
+    if (isNew) {
+      wakeGroups();
+    }
+    encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
+    for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
+      Group group = groups.get(mark.group());
+      if (group == null) {
+        continue;
+      }
+      group.heartbeats().heardFounders(group.view(), from, mark.founders());
+      if (group.heartbeats().isStranger(from)) {
+        continue;
+      }
+      // A witness needs no machine.
+      Set<Integer> machines = grants.isWitness(from) ? group.newMachines().told() : mark.machines();
+      group.newMachines().heard(from, fromBoot, machines, group.view().membership());
+      if (group.view().isNews(from, fromBoot, mark)) {
+        Event event =
+            new Event.PeerChosen(
+                from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
+        loops
+            .mailboxOf(group.id())
+            .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
+      }
+    }
+  }
+
+  /** The witness repeats its request, so the result does not matter. Rule W10. */
+  private void withdraw(@Nullable Group group, int witness) {
+    if (group != null && group.view().leads() && group.roles().witnesses().contains(witness)) {
+      group.transferMaster(
+          Event.Retire.UNREACHABLE, (ProposeCallback & LibraryCallback) result -> {});
+    }
+  }
+
+  /** Sets the timer that wakes the groups when the next grant ends. */
+  private void setLapseTimer() {
+    long next = grants.nextLapse();
+    if (next == Grants.NEVER || (lapse != null && lapseAt - next <= 0)) {
+      return; // The present timer fires early enough, and then sets the next one.
+    }
+    if (lapse != null) {
+      lapse.cancel();
+    }
+    lapseAt = next;
+    lapse = loop.at(next, this::lapsed);
+  }
+
+  private void lapsed() {
+    lapse = null;
+    long now = clock.nanos();
+    boolean held = grants.lapseHeld(now);
+    if (grants.lapseGiven(now)) {
+      wakeGroups();
+    } else if (held) {
+      wakeLeaders();
+    }
+    setLapseTimer();
+  }
+
+  /** Called when the grants of this node to others change. Any group may now contend. */
+  private void wakeGroups() {
+    groups.values().forEach(group -> group.groupLoop().grantsChanged());
+  }
+
+  /** Called when a connection may have stayed closed for long enough to fail over. Rule F1. */
+  private void wakeGroupsOf(int master) {
+    if (stopped || grants.disconnectedFor(master, clock.nanos()) < 0) {
+      return;
+    }
+    for (Group group : groups.values()) {
+      if (group.readOnly().hasFastFailover() && group.view().promised().node() == master) {
+        group.groupLoop().grantsChanged();
+      }
+    }
+  }
+
+  /** Called when the grants of others to this node change. Only leaders and candidates use them. */
+  private void wakeLeaders() {
+    for (Group group : groups.values()) {
+      if (group.view().leadsOrContends()) {
+        group.groupLoop().grantsChanged();
+      }
+    }
+  }
+}

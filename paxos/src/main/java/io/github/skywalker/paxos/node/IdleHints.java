@@ -1,0 +1,53 @@
+package io.github.skywalker.paxos.node;
+
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.peers.Participation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Writes the hint of a group with a witness when the group has become idle. Otherwise its last
+ * values would stay mere votes on this disk, and the witness could not delete them. Rule W3.
+ *
+ * <p>Thread: heartbeat loop.
+ */
+final class IdleHints {
+  private enum Phase {
+    ACTIVE,
+    IDLE,
+    WRITING
+  }
+
+  /** The groups whose hints are behind. */
+  private final Map<Group, Phase> behind = new LinkedHashMap<>();
+
+  /** Called when the next heartbeat reports the progress of a group. */
+  void progressed(Group group) {
+    boolean isDue =
+        group.storedUpTo() < group.view().chosenUpTo()
+            && !group.isWitness()
+            && group.view().participation() == Participation.VOTES
+            && group.roles().hasWitness();
+    var unused = isDue ? behind.put(group, Phase.ACTIVE) : behind.remove(group);
+  }
+
+  /** Called after each heartbeat. */
+  void beat() {
+    for (Map.Entry<Group, Phase> each : behind.entrySet()) {
+      Group group = each.getKey();
+      switch (each.getValue()) {
+        case ACTIVE -> each.setValue(Phase.IDLE);
+        case IDLE -> {
+          each.setValue(Phase.WRITING);
+          group.groupLoop().post(new Event.WriteHint());
+        }
+        case WRITING -> {
+          if (group.storedUpTo() >= group.view().chosenUpTo()) {
+            group.announce();
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,466 @@
+package io.github.skywalker.paxos.node;
+
+import com.google.common.util.concurrent.Futures;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.checkpoint.StoredSkips;
+import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.GroupWriter;
+import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.copy.VoteMerge;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.group.CatalogFacts;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupOpener;
+import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.LoggedVotes;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.MemoryAlarm;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens and removes managed groups in the {@link GroupRegistry}. Unlike a static group, a managed
+ * one can return to a node that has removed it. Rule D9.
+ *
+ * <p>Thread: any.
+ */
+public final class ManagedRegistry implements HostedGroups {
+  /** The longest wait for the log. A full log may itself wait for the loop of checkpoints. */
+  private static final long WRITE_SECONDS = 60;
+
+  private final GroupRegistry registry;
+  private final NodeServices services;
+  private final NodeResources resources;
+  private final Loops loops;
+  private final PeerGroups peers;
+
+  /** The groups that are being closed. */
+  private final Map<Integer, CompletableFuture<Void>> closing = new ConcurrentHashMap<>();
+
+  public ManagedRegistry(NodeGroups groups, PeerGroups peers) {
+    this.registry = groups.registry;
+    this.services = groups.services;
+    this.resources = services.resources();
+    this.loops = resources.loops();
+    this.peers = peers;
+  }
+
+  @Override
+  public void use(CatalogFacts facts) {
+    services.catalog().set(facts);
+  }
+
+  @Override
+  public @Nullable Group getUnlessClosed(int group) {
+    return registry.getUnlessClosed(group);
+  }
+
+  @Override
+  public SortedSet<Integer> present() {
+    SortedSet<Integer> ids = new TreeSet<>(registry.stored());
+    registry.all().forEach(group -> ids.add(group.id()));
+    return ids;
+  }
+
+  @Override
+  public boolean contains(int group) {
+    return registry.get(group) != null || registry.stored().contains(group);
+  }
+
+  @Override
+  public CompletableFuture<Void> openManaged(
+      int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy) {
+    return call(
+            loops.ofOpening(group),
+            () -> {
+              registry.requireOpenable(group);
+              return registry.wasRemoved(group);
+            })
+        .thenCompose(
+            returns ->
+                returns
+                    ? openAgain(group, options, cleanUp)
+                    : openKept(group, () -> afterSkip(group, options, cleanUp), isCopy));
+  }
+
+  /** Creates the options. Deletes the files of machines that a skip has outdated first: Rule K4. */
+  private GroupOptions afterSkip(int group, Callable<GroupOptions> options, Runnable cleanUp)
+      throws Exception {
+    GroupCheckpoints kept = resources.storage().checkpoints(group);
+    if (kept != null && kept.isLoading() && !StoredSkips.read(kept).isEmpty()) {
+      cleanUp.run();
+    }
+    return options.call();
+  }
+
+  private CompletableFuture<Void> openAgain(
+      int group, Callable<GroupOptions> options, Runnable cleanUp) {
+    Callable<GroupOptions> afterCleanUp =
+        () -> {
+          cleanUp.run();
+          return options.call();
+        };
+    return erase(group, List.of())
+        .thenCompose(nothing -> reserveBootCount())
+        .thenCompose(boot -> open(group, afterCleanUp, opener -> opener.openAgain(boot)));
+  }
+
+  private CompletableFuture<Void> openKept(
+      int group, Callable<GroupOptions> options, boolean isCopy) {
+    return isCopy
+        ? reserveBootCount()
+            .thenCompose(boot -> open(group, options, opener -> opener.openCopy(boot)))
+        : open(group, options, opener -> opener.open(false));
+  }
+
+  private CompletableFuture<Integer> reserveBootCount() {
+    return call(loops.background(), resources.storage().directory()::reserveBootCount);
+  }
+
+  private interface Opening {
+    Group open(GroupOpener opener) throws IOException;
+  }
+
+  private CompletableFuture<Void> open(int group, Callable<GroupOptions> options, Opening opening) {
+    Executor loop = loops.ofOpening(group);
+    return CompletableFuture.completedFuture(options)
+        .thenComposeAsync(
+            // Both in one task, so that no other opening of the group comes between them.
+            create -> call(Runnable::run, create).thenCompose(made -> open(made, opening)),
+            loop);
+  }
+
+  /** Opens a group. Thread: the loop that opens it. */
+  private CompletableFuture<Void> open(GroupOptions options, Opening opening) {
+    NodeServices its = options.id() == Catalog.GROUP ? services.withOwnQuotas(options) : services;
+    return registry.open(
+        options,
+        () -> opening.open(new GroupOpener(options, its)),
+        group -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
+  }
+
+  /**
+   * Tells a new replica the reports of the peers, which they repeat only rarely. Thread: heartbeat
+   * loop.
+   */
+  private void repeatHeartbeats(Group group) {
+    for (int node : peers.nodes()) {
+      PeerGroups.Hosted hosted = peers.find(node, group.id());
+      if (hosted != null && !group.view().hasOtherFounders(hosted.founders())) {
+        group
+            .groupLoop()
+            .post(
+                new Event.PeerChosen(
+                    node,
+                    peers.bootOf(node),
+                    hosted.chosenUpTo(),
+                    hosted.participation(),
+                    hosted.fastFailover()));
+      }
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> removeFollower(int id) {
+    // On the group's loop, so that the node cannot become a member between the check and the
+    // removal.
+    return CompletableFuture.completedFuture(id)
+        .thenComposeAsync(this::removeNow, loops.ofGroup(id));
+  }
+
+  private CompletableFuture<Boolean> removeNow(int id) {
+    Group group = registry.getUnlessClosed(id);
+    int self = resources.nodeId();
+    if (group == null
+        || group.view().membership().contains(self)
+        || group.view().needs(self)
+        || !registry.forget(group)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return group.shutdown().dropNow().thenApply(nothing -> true);
+  }
+
+  @Override
+  public CompletableFuture<Void> delete(int id) {
+    Group group = registry.getUnlessClosed(id);
+    if (group != null && registry.forget(group)) {
+      return group.shutdown().drop();
+    }
+    CompletableFuture<Void> closed = closing.get(id);
+    if (closed != null) {
+      return closed.thenCompose(nothing -> delete(id));
+    }
+    if (registry.isClosed()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.STOPPED, "the node was closed"));
+    }
+    return call(
+            loops.slowTasks(),
+            () ->
+                LogRecordCodec.dropped(
+                    id, resources.storage().log().state(id), resources.storage().log().last(id)))
+        .thenCompose(state -> erase(id, List.of(state)))
+        .thenRun(() -> registry.stored().remove(id));
+  }
+
+  /**
+   * Deletes the values and the checkpoints of a group that is not open. The tasks of an earlier
+   * replica on the loop of checkpoints end first.
+   */
+  private CompletableFuture<Void> erase(int group, List<LogRecord> state) {
+    List<LogRecord> records = new ArrayList<>(state);
+    records.add(new LogRecord(group, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
+    return CompletableFuture.completedFuture(records)
+        .thenComposeAsync(this::append, loops.ofCheckpoints(group))
+        .thenCompose(
+            nothing ->
+                call(
+                    loops.ofCheckpoints(group),
+                    () -> {
+                      GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+                      if (checkpoints != null) {
+                        checkpoints.deleteAll();
+                      }
+                      return group;
+                    }))
+        .thenAccept(erased -> {});
+  }
+
+  private CompletableFuture<Void> append(List<LogRecord> records) {
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    resources
+        .writer()
+        .append(
+            records,
+            new LogWriter.Completion() {
+              @Override
+              public void synced() {
+                synced.complete(null);
+              }
+
+              @Override
+              public void failed(IOException why) {
+                synced.completeExceptionally(why);
+              }
+            });
+    return synced;
+  }
+
+  @Override
+  public CompletableFuture<Void> close(int id) {
+    Group group = registry.getUnlessClosed(id);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    if (group == null || closing.putIfAbsent(id, closed) != null) {
+      return closing.getOrDefault(id, CompletableFuture.completedFuture(null));
+    }
+    registry.stored().add(id);
+    var unused = registry.forget(group);
+    var unusedToo =
+        group
+            .shutdown()
+            .close("the replica was replaced")
+            .thenRun(
+                () -> {
+                  closing.remove(id);
+                  closed.complete(null);
+                });
+    return closed;
+  }
+
+  @Override
+  public CompletableFuture<Long> copyableUpTo(int group) {
+    LogStore log = resources.storage().log();
+    return call(
+        loops.ofCheckpoints(group),
+        () -> {
+          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+          return isUsable(group, checkpoints)
+              ? SavedGroup.stored(checkpoints, log, group).upTo()
+              : 0;
+        });
+  }
+
+  private boolean isUsable(int group, @Nullable GroupCheckpoints checkpoints) throws IOException {
+    LogStore log = resources.storage().log();
+    // A copy that a crash has interrupted lacks the state record.
+    return log.state(group) != null
+        && log.damageOf(group) == null
+        && !registry.wasRemoved(group)
+        && (checkpoints == null || checkpoints.disputedInstance() == 0);
+  }
+
+  @Override
+  public CompletableFuture<LoggedVotes> votes(int group, long after) {
+    if (!contains(group)) {
+      return CompletableFuture.completedFuture(LoggedVotes.getDefaultInstance());
+    }
+    return close(group)
+        .thenCompose(
+            closed ->
+                call(
+                    loops.ofCheckpoints(group),
+                    () ->
+                        isUsable(group, resources.storage().checkpoints(group))
+                            ? VoteMerge.read(
+                                resources.storage().log(),
+                                group,
+                                after,
+                                resources.options().maxFrameBytes() / 2)
+                            : LoggedVotes.getDefaultInstance()));
+  }
+
+  @Override
+  public CompletableFuture<Long> lastInstance(int group) {
+    return call(
+        loops.ofCheckpoints(group),
+        () -> {
+          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+          return Math.max(
+              resources.storage().log().last(group),
+              checkpoints == null ? 0 : checkpoints.newest());
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> copy(int from, int group, Membership founding, OtherVotes others) {
+    LogStore log = resources.storage().log();
+    return call(loops.slowTasks(), () -> isCopied(log, from, group))
+        .thenCompose(
+            exists ->
+                exists
+                    ? CompletableFuture.completedFuture(null)
+                    : close(from)
+                        .thenCompose(
+                            closed ->
+                                call(
+                                    loops.ofCheckpoints(from),
+                                    () -> VoteMerge.knownChosen(log, from)))
+                        .thenCompose(
+                            known ->
+                                others
+                                    .after(known)
+                                    .thenCompose(
+                                        votes ->
+                                            rewrite(
+                                                group,
+                                                writer ->
+                                                    writer.write(
+                                                        merged(from, known, votes),
+                                                        group,
+                                                        founding,
+                                                        copied -> {})))));
+  }
+
+  private SavedGroup merged(int group, long knownChosen, List<List<LoggedVotes>> others)
+      throws IOException {
+    LogStore log = resources.storage().log();
+    VoteMerge merge = new VoteMerge();
+    for (List<LoggedVotes> ofNode : others) {
+      merge.add(group, ofNode);
+    }
+    return merge.complete(
+        SavedGroup.stored(resources.storage().checkpoints(group), log, group), log, knownChosen);
+  }
+
+  /** Whether a group must be opened without making its copy. Throws if neither is safe. */
+  public static boolean isCopied(LogStore log, int from, int group) throws IOException {
+    if (log.state(group) != null || log.damageOf(group) == null) {
+      return log.state(group) != null;
+    }
+    // A damaged log may have lost the state record of a copy that has voted since, so the copy
+    // must not be repeated. Once the source is deleted, the group has other members to learn from.
+    LogRecord source = log.state(from);
+    if (source != null && !LogRecordCodec.readState(source).dropped()) {
+      throw new IOException(
+          "the log is damaged, so this node cannot copy group "
+              + from
+              + " into group "
+              + group
+              + ". Keep its data directory, stop it, and recover the group again or restore a"
+              + " backup");
+    }
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> replaceCatalog(Membership founding, String file, byte[] image) {
+    return rewrite(
+        Catalog.GROUP,
+        writer ->
+            writer.write(Catalog.GROUP, founding, StateMachine.FIRST_USER_MACHINE_ID, file, image));
+  }
+
+  private interface Writing {
+    void write(GroupWriter writer) throws IOException;
+  }
+
+  /** Appends one batch while the next one is being read. Thread: the loop of checkpoints. */
+  private final class Appending implements GroupWriter.Log {
+    private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
+
+    @Override
+    public void append(List<LogRecord> records) throws IOException {
+      Futures.getChecked(lastBatch, IOException.class, WRITE_SECONDS, TimeUnit.SECONDS);
+      lastBatch = ManagedRegistry.this.append(records);
+    }
+
+    @Override
+    public long newestBatch() {
+      return resources.storage().log().newestBatch();
+    }
+  }
+
+  /** Erases a group that is not open, and writes it again on the loop of checkpoints. */
+  private CompletableFuture<Void> rewrite(int group, Writing writing) {
+    Appending log = new Appending();
+    GroupWriter writer =
+        new GroupWriter(resources.world().disk(), resources.options().dataDirectory(), log);
+    return erase(group, List.of())
+        .thenCompose(
+            nothing ->
+                call(
+                    loops.ofCheckpoints(group),
+                    () -> {
+                      writing.write(writer);
+                      writer.flush();
+                      return group;
+                    }))
+        .thenCompose(written -> log.lastBatch);
+  }
+
+  private static <T> CompletableFuture<T> call(Executor loop, Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          try {
+            result.complete(task.call());
+          } catch (Exception | Error failed) {
+            MemoryAlarm.check(failed);
+            result.completeExceptionally(failed);
+          }
+        });
+    return result;
+  }
+}

@@ -1,0 +1,271 @@
+package io.github.skywalker.paxos.node;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Maps;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.machine.feed.BacklogBudget;
+import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.core.ElectionLimit;
+import io.github.skywalker.paxos.core.LagBudget;
+import io.github.skywalker.paxos.group.CatalogFacts;
+import io.github.skywalker.paxos.group.CatchUpServer;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupChanges;
+import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.ProposalCheck;
+import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.group.ResultCounter;
+import io.github.skywalker.paxos.masters.ClockWatch;
+import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.masters.TieBreaker;
+import io.github.skywalker.paxos.monitoring.HeardCopies;
+import io.github.skywalker.paxos.runtime.NodeQuota;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.util.Clock;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * The third stage of a node: its groups, and the tasks that run for all of them with each
+ * heartbeat.
+ *
+ * <p>Thread: any.
+ */
+public final class NodeGroups {
+
+  /**
+   * The approximate memory that all groups together use for their last chosen values, from which
+   * nodes that lag a little can learn (Rule Q5). These values survive many garbage collections, so
+   * the bound is low.
+   */
+  private static final long MAX_TAIL_BYTES = 16L << 20;
+
+  public final NodeServices services;
+  public final GroupRegistry registry;
+  public final NodeMonitors monitors;
+  public final MasterBalancer balancer;
+  private final NodeResources resources;
+  private final NodePeers peers;
+  private final Map<Integer, Group> open;
+  private final WitnessLog witnessLog;
+  private final WitnessGroups witnessGroups;
+  private final ClockWatch clockWatch;
+  private final HeartbeatLoop heartbeatLoop;
+  private final GroupHandlers handlers;
+  private final ImmutableFileCheck fileCheck;
+  private final VolumeKeeper space;
+
+  /**
+   * Opens the groups of the options. They take part when their members have answered.
+   *
+   * @param open an empty map, to which this stage adds the open groups by their ids
+   */
+  public NodeGroups(NodeResources resources, NodePeers peers, Map<Integer, Group> open, Probe probe)
+      throws IOException {
+    NodeOptions options = resources.options();
+    Clock clock = resources.clock();
+    Map<Integer, ReadOnlyGroup> readOnly = Maps.transformValues(open, Group::readOnly);
+    this.resources = resources;
+    this.peers = peers;
+    this.open = open;
+    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly.values());
+    this.services =
+        new NodeServices(
+            resources,
+            peerServices(),
+            limits(),
+            new Changes(),
+            new ResultCounter(options.observer()),
+            probe,
+            new AtomicReference<>(CatalogFacts.NONE));
+    this.space = new VolumeKeeper(services, open);
+    this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
+    this.registry = new GroupRegistry(services, peers, open, monitors.replicas);
+    this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
+    this.balancer =
+        new MasterBalancer(
+            resources,
+            peers.heartbeats,
+            monitors.links,
+            peers.hosted::cannotExecute,
+            readOnly.values(),
+            this::handOver);
+    this.clockWatch =
+        new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
+    this.fileCheck = new ImmutableFileCheck(resources, open.values());
+    Map<Integer, Long> fetched =
+        options.managed().isPresent()
+            ? services.peers().checkpoints().progress().mebibytes()
+            : Map.of();
+    this.heartbeatLoop =
+        new HeartbeatLoop(
+            resources,
+            peers,
+            open,
+            this::afterBeat,
+            monitors.health::cannotOpen,
+            fetched,
+            new TieBreaker(
+                resources,
+                peers.heartbeats,
+                monitors.links,
+                readOnly.values(),
+                group -> monitors.replicas.workingFullMembers(group, clock.nanos())));
+    this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop, witnessLog);
+    start();
+  }
+
+  private NodeServices.Peers peerServices() {
+    return new NodeServices.Peers(
+        peers.network,
+        peers.grants,
+        peers.clocks,
+        peers.shortages,
+        peers.heartbeats.roundTrips(),
+        new CatchUpServer(resources.storage().log(), peers.transferRate, peers.network),
+        new CheckpointTransport(
+            resources.options(), resources.world(), resources.loops(), peers.network),
+        peers.comparison,
+        new HeardVersions(
+            peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
+        new HeardCopies(peers.hosted, peers.grants, resources.clock()),
+        witnessLog);
+  }
+
+  private NodeServices.Limits limits() {
+    NodeOptions options = resources.options();
+    boolean isManaged = options.managed().isPresent();
+    return new NodeServices.Limits(
+        new NodeQuota(
+            "proposals on this node",
+            options.maxPendingProposals(),
+            options.maxPendingBytes(),
+            isManaged),
+        new NodeQuota("read barriers on this node", options.maxPendingReads(), 0, isManaged),
+        resources.storage().results(),
+        new LagBudget(resources.world().lagBytes()),
+        new BacklogBudget(
+            options.maxBacklogBytes(),
+            Collections2.transform(
+                Collections2.filter(open.values(), this::canSend),
+                group -> group.applier().feed().sent()),
+            resources.loops().ofHeartbeats(),
+            full -> peers.shortages.setFullTargets(resources.nodeId(), full)),
+        new ElectionLimit(options.maxContendingGroups()),
+        () -> MAX_TAIL_BYTES / Math.max(1, Math.max(options.groups().size(), open.size())));
+  }
+
+  /** The backlog of a group that can neither add nor deliver messages fills no target. Rule O9. */
+  private boolean canSend(Group group) {
+    long now = resources.clock().nanos();
+    Membership membership = group.view().membership();
+    long heard =
+        membership.members().stream()
+            .map(Member::nodeId)
+            .filter(node -> node == resources.nodeId() || peers.grants.hears(node, now))
+            .count();
+    return !group.life().view().isStopped() && heard >= membership.majority();
+  }
+
+  private void start() throws IOException {
+    new LogWatch(resources, open.values(), space, witnessLog).start();
+    // Rule D7. A group that is being opened notices the failure at its first write.
+    var unused =
+        resources
+            .written()
+            .failure()
+            .thenAccept(why -> open.values().forEach(group -> group.groupLoop().logFailed(why)));
+    peers.exclusion.whenExcluded(
+        () -> {
+          heartbeatLoop.stop();
+          peers.close();
+        });
+    registry.openAll(
+        witnessGroups.isActive() ? witnessGroups.stored() : resources.options().groups(),
+        () -> {
+          handlers.open();
+          heartbeatLoop.start();
+        });
+    peers.storedLease.shortenLater(peers.grants, resources.loops().background());
+  }
+
+  private CompletableFuture<ProposeResult> handOver(int group, int successor) {
+    Group found = open.get(group);
+    return found == null
+        ? CompletableFuture.completedFuture(ProposalCheck.notOpen(resources.nodeId(), group, false))
+        : found.transferMaster(successor);
+  }
+
+  private void afterBeat() {
+    space.afterBeat();
+    fileCheck.afterBeat();
+    if (resources.storage().directory().awaitsFormat()) {
+      resources.loops().background().execute(peers.formatUpgrade::finalizeIfNew);
+    }
+    services.limits().backlogs().check();
+    monitors.check();
+    if (!registry.isClosed()) {
+      clockWatch.check();
+      balancer.beat();
+      witnessGroups.check();
+    }
+  }
+
+  /**
+   * Hands over the groups that this node leads, and then stops all groups. They answer all pending
+   * requests, and release their remaining ballots.
+   *
+   * @param endCalls ends the calls of operators that change groups
+   * @param late completes when the steps must not wait for code of the application any more
+   */
+  CompletableFuture<Void> close(
+      Supplier<CompletableFuture<Void>> endCalls, CompletableFuture<Void> late) {
+    monitors.ready.close();
+    return unlessLate(endCalls.get(), late)
+        .thenCompose(nothing -> unlessLate(resources.loops().opened(), late)) // No group follows.
+        .thenCompose(nothing -> unlessLate(balancer.close(resources.loops().ofHeartbeats()), late))
+        .thenRun(heartbeatLoop::stop)
+        .thenRun(space::close)
+        .thenCompose(nothing -> unlessLate(stopAll(), late))
+        .thenCompose(nothing -> resources.loops().stepped()); // If stopAll() has not ended in time.
+  }
+
+  static CompletableFuture<Void> unlessLate(
+      CompletableFuture<Void> step, CompletableFuture<Void> late) {
+    return CompletableFuture.anyOf(step, late).thenApply(nothing -> null);
+  }
+
+  private CompletableFuture<Void> stopAll() {
+    return CompletableFuture.allOf(
+        open.values().stream()
+            .map(group -> group.shutdown().stop())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Passes changes in the groups to the network and the heartbeat. */
+  private final class Changes implements GroupChanges {
+    @Override
+    public void membersChanged(Membership membership) {
+      membership.members().forEach(peers.network::know);
+      peers.directory.groupsChanged();
+      balancer.changed();
+    }
+
+    @Override
+    public void masterChanged() {
+      balancer.changed();
+    }
+
+    @Override
+    public void progressed(Group group) {
+      heartbeatLoop.progressed(group);
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.github.skywalker.paxos.node;
+
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.machine.feed.BacklogBudget;
+import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.masters.LinkWatch;
+import io.github.skywalker.paxos.monitoring.CertificateCheck;
+import io.github.skywalker.paxos.monitoring.HealthCheck;
+import io.github.skywalker.paxos.monitoring.ReadySignal;
+import io.github.skywalker.paxos.monitoring.ReplicaCheck;
+import io.github.skywalker.paxos.monitoring.ServiceMonitor;
+import io.github.skywalker.paxos.monitoring.SizeCheck;
+import io.github.skywalker.paxos.monitoring.StatisticsReader;
+import io.github.skywalker.paxos.monitoring.WarningLog;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.time.TimeCheck;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.Clock;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks that observe a node and its groups. They change no group.
+ *
+ * <p>Thread: any, unless a method says otherwise.
+ */
+public final class NodeMonitors {
+  private static final String HANGS =
+      "a call of a machine has not returned for seconds, so this replica executes nothing. Find"
+          + " the call in a thread dump. Restart or drain the node if it does not return";
+
+  private static final int NAMED_TARGETS = 5;
+
+  /** The time in which a program opens its static groups, and they learn their members. */
+  private static final long SETTLING_NANOS = 5_000_000_000L;
+
+  public final LinkWatch links;
+  public final ReplicaCheck replicas;
+  public final HealthCheck health;
+  public final ReadySignal ready;
+  public final StatisticsReader statistics;
+  private final CertificateCheck certificate;
+  private final TimeCheck time;
+  private final WarningLog warningLog;
+  private final ServiceMonitor service;
+  private final SizeCheck size = new SizeCheck();
+  private final BooleanSupplier isSizeKnown;
+  private final VolumeKeeper volume;
+  private final LogStore log;
+  private final BacklogBudget backlogs;
+  private final WitnessLog witnessLog;
+  private final Collection<ReadOnlyGroup> groups;
+
+  NodeMonitors(
+      NodeServices services,
+      NodePeers peers,
+      Map<Integer, ReadOnlyGroup> groups,
+      WitnessLog witnessLog,
+      VolumeKeeper volume) {
+    this.volume = volume;
+    this.witnessLog = witnessLog;
+    NodeResources resources = services.resources();
+    int self = resources.nodeId();
+    Clock clock = resources.clock();
+    Loops loops = resources.loops();
+    this.log = resources.storage().log();
+    this.backlogs = services.limits().backlogs();
+    this.groups = groups.values();
+    this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
+    this.certificate =
+        new CertificateCheck(self, resources.address().tlsFiles().orElse(null), clock);
+    this.time = new TimeCheck(self, groups.values(), peers.steadyClock, peers.clocks, clock);
+    this.replicas = new ReplicaCheck(self, groups, peers.hosted, links::links, peers.grants, clock);
+    this.health =
+        new HealthCheck(
+            resources,
+            groups.values(),
+            peers.grants,
+            peers.hosted,
+            replicas,
+            this::warnings,
+            peers.network);
+    this.warningLog = new WarningLog(replicas::warnings, clock);
+    this.ready = new ReadySignal(health, loops.ofHeartbeats(), clock, loops.callbacks());
+    this.service = new ServiceMonitor(health::findings, clock);
+    long settledAt = clock.nanos() + SETTLING_NANOS;
+    boolean isStatic = resources.options().managed().isEmpty();
+    this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;
+    this.statistics = new StatisticsReader(groups.values(), services, health, certificate);
+  }
+
+  private List<Health.Problem> warnings() {
+    return Stream.of(
+            time.warnings(),
+            certificate.warnings(),
+            groupWarnings(ReadOnlyGroup::versionWarning),
+            groupWarnings(group -> group.life().warning()),
+            groupWarnings(group -> group.life().dispute().describe()),
+            groupWarnings(group -> group.hangs() ? HANGS : null),
+            groupWarnings(witnessLog::warning),
+            diskWarnings(),
+            logWarnings(),
+            backlogWarnings())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<Health.Problem> diskWarnings() {
+    String warning = volume.warning();
+    return warning.isEmpty() ? List.of() : List.of(Health.Problem.ofNode(warning));
+  }
+
+  private List<Health.Problem> logWarnings() {
+    LogStore.Condition condition = log.condition();
+    if (condition == LogStore.Condition.INTACT) {
+      return List.of();
+    }
+    String remedy =
+        condition == LogStore.Condition.AWAITS_CLEANING
+            ? " until checkpoints of these groups have replaced the lost values. Check the disk"
+            : ", because it may have lost votes or promises. Replace the node before its disk is"
+                + " full";
+    return List.of(
+        new Health.Problem(
+            new TreeSet<>(log.damage().keySet()),
+            "the log is damaged, and frees no space" + remedy));
+  }
+
+  private List<Health.Problem> backlogWarnings() {
+    List<String> full = backlogs.fullNames();
+    if (full.isEmpty()) {
+      return List.of();
+    }
+    String largest = full.subList(0, Math.min(full.size(), NAMED_TARGETS)).toString();
+    return List.of(
+        Health.Problem.ofNode(
+            "the unanswered messages to "
+                + largest.replaceAll("\\p{Cc}", "?")
+                + (full.size() > NAMED_TARGETS
+                    ? " and " + (full.size() - NAMED_TARGETS) + " more"
+                    : "")
+                + " have used up their part of NodeOptions.maxBacklogBytes, so the groups of this"
+                + " node refuse further ones"
+                + (backlogs.isUsedUp() ? ", also to all other targets" : "")
+                + ". Check the health of the targets, and repair those that have failed. If"
+                + " messages are only held or slow, wait"));
+  }
+
+  private List<Health.Problem> groupWarnings(Function<ReadOnlyGroup, @Nullable String> check) {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    for (ReadOnlyGroup group : groups) {
+      String warning = check.apply(group);
+      if (warning != null) {
+        found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
+      }
+    }
+    return found.entrySet().stream()
+        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
+        .toList();
+  }
+
+  /** Called after each heartbeat. Thread: heartbeat loop. */
+  void check() {
+    links.check();
+    service.check();
+    warningLog.check();
+    time.check();
+    certificate.check();
+    if (isSizeKnown.getAsBoolean()) {
+      size.check(this::countMembers);
+    }
+  }
+
+  private long countMembers() {
+    return groups.stream()
+        .flatMap(group -> group.membership().members().stream())
+        .map(Member::nodeId)
+        .distinct()
+        .count();
+  }
+}

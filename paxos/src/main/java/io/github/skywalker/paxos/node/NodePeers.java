@@ -1,0 +1,174 @@
+package io.github.skywalker.paxos.node;
+
+import com.google.common.collect.Collections2;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.cluster.FormatUpgrade;
+import io.github.skywalker.paxos.cluster.OpenCalls;
+import io.github.skywalker.paxos.cluster.OwnExclusion;
+import io.github.skywalker.paxos.cluster.PeerAdmission;
+import io.github.skywalker.paxos.cluster.PeerDirectory;
+import io.github.skywalker.paxos.cluster.StartCheck;
+import io.github.skywalker.paxos.cluster.StoredLease;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
+import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.JoinedCluster;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.FullDisks;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.peers.LeaseTime;
+import io.github.skywalker.paxos.peers.Shortages;
+import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.NodeStorage;
+import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.paxos.time.SteadyClock;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.util.Clock;
+import java.io.IOException;
+import java.util.Collection;
+
+/**
+ * The second stage of a node: its network, the admission of other nodes, and its knowledge of them.
+ * This stage works before the groups are open, so that peers can exclude the node before it votes.
+ *
+ * <p>Thread: any.
+ */
+public final class NodePeers {
+
+  public final MessageRouter router;
+  public final Network network;
+  public final PeerAdmission admission;
+  final OwnExclusion exclusion;
+  public final JoinedCluster cluster;
+  final StartCheck startCheck;
+  public final FormatUpgrade formatUpgrade;
+  public final PeerDirectory directory;
+  final StoredLease storedLease;
+  public final Grants grants;
+  final SteadyClock steadyClock;
+  public final WallClocks clocks;
+  final Shortages shortages;
+  final FullDisks fullDisks;
+  final Heartbeats heartbeats;
+  final TransferRate transferRate;
+  final StateComparison comparison;
+
+  public final OpenCalls calls = new OpenCalls();
+
+  /** The groups that the peers have reported in their heartbeats. */
+  public final PeerGroups hosted;
+
+  /**
+   * Opens the network.
+   *
+   * @param groups a view of the groups that will be open on the node
+   */
+  public NodePeers(NodeResources resources, Collection<Group> groups) throws IOException {
+    this.hosted =
+        new PeerGroups(resources.options().lease().toNanos(), resources.changes()::publish);
+    NodeOptions options = resources.options();
+    NodeStorage storage = resources.storage();
+    Loops loops = resources.loops();
+    Clock clock = resources.clock();
+    long lease = options.lease().toNanos();
+    long learnPeriod = options.learnPeriod().toNanos();
+    this.startCheck = new StartCheck(loops.ofHeartbeats(), clock);
+    this.exclusion = new OwnExclusion(options, storage.directory(), groups, loops.background());
+    this.steadyClock = new SteadyClock(clock);
+    this.clocks = new WallClocks(steadyClock, storage::allowsTime);
+    this.storedLease = new StoredLease(options, storage, clock);
+    this.grants = storedLease.grants();
+    if (options.witness()) {
+      grants.addWitness(resources.nodeId());
+    }
+    this.shortages =
+        new Shortages(
+            node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),
+            () -> storage.directory().finalizedFormat() >= 4);
+    this.fullDisks = shortages.disks();
+    this.cluster = new JoinedCluster(storage.directory(), options);
+    this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
+    this.router = new MessageRouter(resources.observer());
+    this.network = resources.address().open(storage.dataId(), storage.boot(), admission, router);
+    try {
+      this.directory =
+          new PeerDirectory(
+              options.self(), network, options.heartbeatPeriod().toNanos(), learnPeriod);
+      this.formatUpgrade =
+          new FormatUpgrade(
+              resources,
+              admission,
+              network,
+              calls,
+              directory,
+              Collections2.transform(groups, Group::readOnly));
+      this.transferRate =
+          new TransferRate(loops.slowTasks(), clock, options.catchUpBytesPerSecond());
+      this.comparison =
+          new StateComparison(
+              resources.nodeId(),
+              network,
+              loops::ofDigests,
+              loops.background(),
+              clock,
+              lease,
+              options.observer());
+      LeaseTime counted =
+          new LeaseTime(options.maxClockDriftPpm(), Clock.MIN_DETECTED_SUSPENSION_NANOS);
+      this.heartbeats =
+          new Heartbeats(
+              storage.boot(),
+              lease,
+              counted,
+              learnPeriod,
+              resources.world().seed(),
+              grants,
+              clocks);
+      heartbeats.setMasterPriority(options.masterPriority());
+      admission.storeLater();
+      addHandlers();
+    } catch (RuntimeException | Error failed) {
+      network.close();
+      throw failed;
+    }
+  }
+
+  private void addHandlers() {
+    router.handle(this::receivedHeartbeat, MessageCase.HEARTBEAT);
+    router.handle(
+        (node, boot, grant) -> admission.liveness().heard(node, grant.getGrant().getSentNanos()),
+        MessageCase.GRANT);
+    router.handle(formatUpgrade::received, MessageCase.UPGRADE, MessageCase.UPGRADE_ANSWER);
+    router.listen(this::connected, admission::disconnected);
+  }
+
+  private void receivedHeartbeat(int node, int boot, Envelope message) {
+    admission.reported(node, message.getHeartbeat());
+    clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
+    fullDisks.set(
+        node,
+        HeartbeatCodec.readSpace(message.getHeartbeat()),
+        HeartbeatCodec.readContents(message.getHeartbeat()));
+    shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(message.getHeartbeat()));
+  }
+
+  private void connected(Member peer) {
+    int node = peer.nodeId();
+    admission
+        .liveness()
+        .connected(node, message -> network.send(node, Network.Lane.PROMPT, message));
+    startCheck.answered(node);
+  }
+
+  /** Closes all connections, and fails the calls that wait for peers. Can be called again. */
+  public void close() {
+    network.close();
+    calls.close();
+  }
+}

@@ -1,0 +1,200 @@
+package io.github.skywalker.paxos.node;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.ManagedNode;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.StuckThreads;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes a node. {@link #begin} closes its stages, one after the other. {@link #await} waits for
+ * the end of that, ends the threads, and unlocks the data directory.
+ *
+ * <p>Code of the application can block for ever. For example, a callback that calls {@code
+ * System.exit} waits for the shutdown hook that closes the node. After a timeout, the node closes
+ * without waiting for such code. Other threads then call the remaining callbacks, and no machine is
+ * called any more.
+ */
+public final class NodeShutdown {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
+
+  /** The time for the remaining steps after the node has ceased to wait for application code. */
+  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** The pause between two checks of a condition that has to be polled. */
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Member node;
+  private final Loops loops;
+  private final NodeResources resources;
+  private final NodePeers peers;
+  private final NodeGroups nodeGroups;
+  private final @Nullable ManagedNode managed;
+  private final RoutedFeeds feeds;
+  private final Collection<Group> groups;
+  private final Supplier<CompletableFuture<Void>> endCalls;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** Completed when the node ceases to wait for application code. */
+  private final CompletableFuture<Void> late = new CompletableFuture<>();
+
+  /** Whether {@link #await} has closed the node. Guarded by this object. */
+  private boolean ended;
+
+  public NodeShutdown(
+      NodeResources resources,
+      NodePeers peers,
+      NodeGroups groups,
+      @Nullable ManagedNode managed,
+      RoutedFeeds feeds,
+      Supplier<CompletableFuture<Void>> endCalls) {
+    this.endCalls = endCalls;
+    this.managed = managed;
+    this.feeds = feeds;
+    this.node = resources.options().self();
+    this.loops = resources.loops();
+    this.resources = resources;
+    this.peers = peers;
+    this.nodeGroups = groups;
+    this.groups = groups.registry.all();
+  }
+
+  /**
+   * Begins to close the node, and does not wait for the end. A second call does nothing. Thread:
+   * any.
+   *
+   * <ol>
+   *   <li>The groups are handed over, and stop.
+   *   <li>The log is closed.
+   *   <li>The results pass through the loops that run code of the application.
+   *   <li>The network is closed. The releases have left by then.
+   *   <li>The machines are closed, each after its last call, snapshot and digest.
+   * </ol>
+   *
+   * @return completes after the last step; the threads still run, and the data directory is locked
+   */
+  public CompletableFuture<Void> begin() {
+    feeds.close("the node was closed");
+    CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
+    // This comes first, so that a step which meets the closed registry is not logged as a failure.
+    CompletableFuture<Void> stepsStopped =
+        managed == null || nodeGroups.registry.isClosed() ? none : managed.stop();
+    if (nodeGroups.registry.close()) {
+      resources.machines().announceEnd();
+      CompletableFuture<Void> unused =
+          stepsStopped
+              .thenCompose(nothing -> nodeGroups.close(endCalls, late))
+              .thenCompose(nothing -> managed == null ? none : managed.endRequests())
+              .thenCompose(nothing -> resources.closeLog())
+              .thenCompose(nothing -> finish())
+              .whenComplete(
+                  (nothing, failed) -> {
+                    if (failed != null) {
+                      log.error("Closing node {} failed.", node, failed);
+                    }
+                    stopped.complete(null);
+                  });
+    }
+    return stopped;
+  }
+
+  private CompletableFuture<Void> finish() {
+    CompletableFuture<Void> closed = resources.machines().endAll();
+    return loops
+        .answered()
+        .thenRun(peers::close)
+        .thenCompose(nothing -> NodeGroups.unlessLate(closed, late));
+  }
+
+  /**
+   * Closes the node, and waits for the end. Must not be called by a thread of the node. Can be
+   * repeated after an exception.
+   *
+   * @param timeoutNanos the longest time to wait for application code; the wait also ends when that
+   *     code has called {@code System.exit}
+   * @return whether all code of the application has returned in time
+   */
+  public synchronized boolean await(long timeoutNanos) {
+    if (ended) {
+      return !late.isDone();
+    }
+    long end = resources.clock().nanos() + timeoutNanos;
+    var unused = begin();
+    boolean inTime = isStoppedBefore(end);
+    if (!inTime) {
+      goOnWithoutApplication();
+    }
+    peers.close(); // Does nothing if it is closed.
+    if (!loops.close(inTime ? Math.max(REST_NANOS, end - resources.clock().nanos()) : REST_NANOS)) {
+      late.complete(null);
+    }
+    groups.forEach(group -> group.proposals().end());
+    if (!closeStorage()) {
+      log.error(
+          "The data directory of node {} stays locked until the threads that use it return:{}",
+          node,
+          StuckThreads.describe(loops.threadPrefix()));
+      Thread later = new Thread(this::closeStorageLater, "closing node " + node);
+      later.setDaemon(true);
+      later.start();
+    }
+    ended = true;
+    return !late.isDone();
+  }
+
+  /** Returns false if the time is over, or if an exit of the JVM waits for this node. */
+  private boolean isStoppedBefore(long end) {
+    while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)) {
+      if (resources.clock().nanos() - end > 0 || StuckThreads.isExiting(loops.threadPrefix())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void goOnWithoutApplication() {
+    groups.forEach(group -> group.shutdown().abandonMachines());
+    var unused = resources.machines().endAll(); // Also if the log does not close.
+    late.complete(null);
+    log.error(
+        "Node {} closes although code of the application has not returned:{}",
+        node,
+        StuckThreads.describe(loops.threadPrefix()));
+    long end = resources.clock().nanos() + REST_NANOS;
+    do {
+      loops.replaceStuckThreads(CHECK_NANOS);
+      groups.forEach(group -> group.proposals().answerRest());
+      if (managed != null) {
+        managed.answerRest();
+      }
+    } while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)
+        && resources.clock().nanos() - end < 0);
+  }
+
+  /** Unlocks the data directory, unless a thread of this node may still use it. */
+  private boolean closeStorage() {
+    if (!loops.haveWritersEnded()
+        || groups.stream().anyMatch(group -> group.applier().isLoading())) {
+      return false;
+    }
+    resources.closeStorage();
+    return true;
+  }
+
+  private void closeStorageLater() {
+    while (!closeStorage()) {
+      LockSupport.parkNanos(CHECK_NANOS);
+    }
+  }
+}
