@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -364,6 +365,7 @@ public final class FormatUpgrade {
       if (endsAtLimit(format)) {
         return;
       }
+      long now = clock.nanos(); // Before a founding renews its time.
       if (founds && futures.isEmpty()) {
         leaveOutAbsent();
       }
@@ -386,7 +388,7 @@ public final class FormatUpgrade {
           send(node, Envelope.newBuilder().setUpgrade(question()).build());
         }
       }
-      if (until - clock.nanos() <= 0) {
+      if (until - now <= 0) {
         end(
             "no answer from "
                 + pending.stream().map(nodes::get).toList()
@@ -413,19 +415,33 @@ public final class FormatUpgrade {
     }
 
     /**
-     * Waits for connected nodes without a time limit, and for others only if a majority needs them.
+     * Waits for the nodes that a majority needs without a time limit, and for other connected ones
+     * for the time of a step.
      */
     private void leaveOutAbsent() {
-      if (step != UpgradeStep.FINISH) {
+      if (step != UpgradeStep.FINISH && until - clock.nanos() <= 0) {
         until = clock.nanos() + STEP_NANOS;
+        if (canDoWithout(pending)) {
+          pending.forEach(this::reconnect);
+        }
       }
       List<Integer> absent = pending.stream().filter(node -> !isConnected(node)).toList();
-      if (hasMajority(
-              node -> node == self.nodeId() || (nodes.containsKey(node) && !absent.contains(node)))
-          || !directory.awaitsFormat()) {
+      if (canDoWithout(absent)) {
         absent.forEach(pending::remove);
         absent.forEach(nodes::remove);
       }
+    }
+
+    private boolean canDoWithout(Collection<Integer> others) {
+      return !directory.awaitsFormat()
+          || hasMajority(
+              node -> node == self.nodeId() || (nodes.containsKey(node) && !others.contains(node)));
+    }
+
+    /** A node that is left out learns the format only when it connects. */
+    private void reconnect(int node) {
+      network.forget(node);
+      network.know(Objects.requireNonNull(nodes.get(node)));
     }
 
     private Upgrade question() {
