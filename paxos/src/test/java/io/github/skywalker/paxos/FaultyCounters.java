@@ -16,13 +16,17 @@ import io.github.skywalker.client.VirtualClient;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Three managed nodes, a client, and a group of counters with faults at chosen places. */
+/**
+ * Three managed nodes, a place for a fourth, a client, and a group of counters with faults at
+ * chosen places.
+ */
 final class FaultyCounters implements AutoCloseable {
   static final int DIGEST_INSTANCES = 10;
 
@@ -35,7 +39,7 @@ final class FaultyCounters implements AutoCloseable {
   final ManagedCluster cluster;
   final VirtualClient client;
   final int group;
-  private final Counter[] machines = new Counter[3];
+  private final Counter[] machines = new Counter[4];
 
   private final class Counter implements QueryMachine, StreamCheckpoint {
     private final int place;
@@ -83,7 +87,7 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   FaultyCounters(Path directory) throws IOException {
-    cluster = new ManagedCluster(directory, 3);
+    cluster = new ManagedCluster(directory, 4);
     for (int place = 0; place < 3; place++) {
       start(place);
     }
@@ -97,17 +101,19 @@ final class FaultyCounters implements AutoCloseable {
   void start(int place) throws IOException {
     cluster.managedOptions =
         managed ->
-            managed.groupType(
-                "counter",
-                options -> {
-                  machines[place] = new Counter(place);
-                  options
-                      .machine(machines[place])
-                      .digestInstances(DIGEST_INSTANCES)
-                      .checkpointInstances(40)
-                      .keptCheckpoints(1)
-                      .keptInstances(5);
-                });
+            managed
+                .replaceAfter(Duration.ofSeconds(20))
+                .groupType(
+                    "counter",
+                    options -> {
+                      machines[place] = new Counter(place);
+                      options
+                          .machine(machines[place])
+                          .digestInstances(DIGEST_INSTANCES)
+                          .checkpointInstances(40)
+                          .keptCheckpoints(1)
+                          .keptInstances(5);
+                    });
     cluster.start(place);
   }
 

@@ -171,6 +171,10 @@ public final class ManagedCluster implements AutoCloseable {
     return nodes.get(place);
   }
 
+  public List<Node> runningNodes() {
+    return List.copyOf(nodes.values());
+  }
+
   public int id(int place) {
     return node(place).self().nodeId();
   }

@@ -390,7 +390,7 @@ public final class CheckpointScheduler {
           @Override
           public void captured(Capture capture) {
             Runnable write = () -> write(image, capture, completion, began, waiting);
-            if (life.get().isInDispute() && !spaceNeeded) {
+            if (life.get().keepsLog() && !spaceNeeded) {
               hint.writeSoon();
               loop.execute(() -> afterHint(image.instance(), clock.nanos() + PAUSE_NANOS, write));
             } else {
@@ -407,7 +407,7 @@ public final class CheckpointScheduler {
 
   /**
    * Waits until the log shows that an instance is chosen. A start deletes the whole log below a
-   * checkpoint that is ahead of the hint, and a dispute needs that log. Rule H8.
+   * checkpoint that is ahead of the hint, and a dispute or a wait needs that log. Rules H8, K7.
    */
   private void afterHint(long instance, long deadline, Runnable then) {
     if (closed || hint.storedUpTo() >= instance || clock.nanos() - deadline >= 0) {
@@ -461,7 +461,7 @@ public final class CheckpointScheduler {
    * needed, only the newest checkpoint remains: without the log after it, an older one is useless.
    */
   private void tidy() {
-    boolean keepsLog = life.get().isInDispute() && !spaceNeeded; // Rule H8.
+    boolean keepsLog = life.get().keepsLog() && !spaceNeeded;
     long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
     try {
       kept.keep(

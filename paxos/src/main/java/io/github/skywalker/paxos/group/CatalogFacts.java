@@ -18,6 +18,14 @@ public interface CatalogFacts {
     return List.of();
   }
 
+  /**
+   * Returns whether the state of a node no longer counts for a group, because an operator or a new
+   * node has taken it away. Only an operator removes a member of a static group. Rule K7.
+   */
+  default boolean hasLostState(int node, boolean isMember) {
+    return !isMember;
+  }
+
   /** Returns whether the catalog has the versions that nodes have for a group. Rule U7. */
   default boolean knowsVersions(int group) {
     return false;

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Evidence;
+import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.proto.DisputeRecord;
 import java.util.List;
 
@@ -39,6 +40,12 @@ final class DisputeCodec {
             .setRound(each.round());
       }
     }
+    for (Waiters.Waiter each : state.waiters().all()) {
+      out.addWaitersBuilder()
+          .setNode(each.node())
+          .setInstance(each.instance())
+          .setIsSilent(each.isSilent());
+    }
     return out.build();
   }
 
@@ -57,7 +64,13 @@ final class DisputeCodec {
           case IN_USE, UNRECOGNIZED -> DisputeState.Standing.IN_USE;
           case OUTVOTED -> DisputeState.Standing.OUTVOTED;
           case OVERRULED -> DisputeState.Standing.OVERRULED;
-        });
+        },
+        new Waiters(
+            in.getWaitersList().stream()
+                .map(
+                    each ->
+                        new Waiters.Waiter(each.getNode(), each.getInstance(), each.getIsSilent()))
+                .toList()));
   }
 
   private static Evidence read(DisputeRecord.Compared in) {

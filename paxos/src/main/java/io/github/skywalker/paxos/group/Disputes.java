@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,9 +133,14 @@ public final class Disputes {
     Predicate<MachinesTold> isPassed =
         each -> each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo();
     List<Integer> waiting = nodes(answers, isPassed);
+    List<Waiters.Waiter> silent =
+        answers.values().stream()
+            .flatMap(each -> DisputeCodec.read(each.getDispute()).waiters().all().stream())
+            .filter(each -> !answers.containsKey(each.node()))
+            .toList();
     List<Integer> overruled =
         nodes(answers, each -> DisputeCodec.read(each.getDispute()).isOverruled());
-    if (!known.isOpen() && waiting.isEmpty()) {
+    if (!known.isOpen() && waiting.isEmpty() && silent.isEmpty()) {
       if (known.decision().node() == node) {
         return announce(node, files);
       }
@@ -165,7 +172,13 @@ public final class Disputes {
             .mapToLong(MachinesTold::getChosenUpTo)
             .reduce(evidence == null ? 0 : evidence.instance(), Math::max);
     List<Long> passed =
-        answers.values().stream().filter(isPassed).map(MachinesTold::getFailedAt).toList();
+        Stream.concat(
+                answers.values().stream().filter(isPassed).map(MachinesTold::getFailedAt),
+                silent.stream()
+                    .map(Waiters.Waiter::instance)
+                    .filter(at -> at <= named.getAppliedUpTo()))
+            .distinct()
+            .toList();
     log.warn(
         "Group {}: an operator has named the state of node {} as the right one.",
         context.options().id(),

@@ -144,7 +144,10 @@ public final class GroupCopies {
     return node != context.node() && (copy.isIntact() || copy.isImpaired());
   }
 
-  /** Only a heartbeat shows a hang, or that a machine has thrown because of proven damage. */
+  /**
+   * Only a heartbeat shows a hang, a silent waiter, or that a machine has thrown because of proven
+   * damage.
+   */
   private Copy told(int node, Survey survey) {
     Copy heard = heard(node);
     Survey.Answer answer = survey.answers().get(node);
@@ -155,6 +158,7 @@ public final class GroupCopies {
     boolean isWorse =
         told.isIntact()
             ? heard.condition() == StateCondition.STOPPED
+                || heard.condition() == StateCondition.DISPUTED
             : told.condition() == StateCondition.WAITING
                 && heard.condition() == StateCondition.FAULTY;
     return isWorse ? heard : told;

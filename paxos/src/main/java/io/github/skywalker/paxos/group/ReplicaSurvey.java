@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.MalformedValueException;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the other replicas of a group how far their machines have come, and answers their questions.
  * The answers also carry the skipped commands. Questions and answers spread a dispute and its
- * decision. Rules K2, K4, H8.
+ * decision. Rules K2, K4, K7, H8.
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
@@ -44,6 +45,7 @@ public final class ReplicaSurvey {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private final GroupContext context;
+  private final NodeServices services;
   private final NodeServices.Peers peers;
   private final Supplier<GroupView> group;
   private final LifeLoop life;
@@ -57,6 +59,7 @@ public final class ReplicaSurvey {
       LifeLoop life,
       Applier applier) {
     this.context = context;
+    this.services = services;
     this.peers = services.peers();
     this.group = group;
     this.life = life;
@@ -69,8 +72,18 @@ public final class ReplicaSurvey {
 
   /** Asks the members and followers, and passes on their answers by node id. */
   void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
-
+    forgetGoneWaiters();
     ask(this::runningReplicas, then);
+  }
+
+  private void forgetGoneWaiters() {
+    for (int node : life.view().dispute().waiters().nodes()) {
+      boolean isMember = group.get().membership().contains(node);
+      if (services.facts().hasLostState(node, isMember)
+          || (!isMember && peers.copies().lacks(node, context.options().id()))) {
+        life.post(new LifeEvent.ReplicaGone(node));
+      }
+    }
   }
 
   /** Asks some nodes, and passes on their answers by node id. */
@@ -97,7 +110,6 @@ public final class ReplicaSurvey {
       Supplier<? extends Collection<Integer>> nodes,
       boolean plansSkip,
       Consumer<SortedMap<Integer, MachinesTold>> then) {
-
     long pause = Math.min(context.options().retryPeriod().toNanos(), PATIENCE_NANOS);
     inquiries.ask(
         nodes,
@@ -109,9 +121,19 @@ public final class ReplicaSurvey {
                         MachinesAsked.newBuilder()
                             .setId(id)
                             .setPlansSkip(plansSkip)
+                            .setWaitsAt(waitsAt())
                             .setDispute(DisputeCodec.write(life.view().dispute())))),
         Inquiries.Timing.repeated(PATIENCE_NANOS, pause),
         result -> then.accept(result.answers()));
+  }
+
+  /** The catalog ends a replica that fails alone, so no replica keeps its log for one. */
+  private long waitsAt() {
+    LifeView now = life.view();
+    MachineFailure failure = now.failure();
+    return now.isWaiting() && failure != null && context.options().id() != Catalog.GROUP
+        ? failure.instance()
+        : 0;
   }
 
   /** Returns the other running nodes with a replica that executes commands. */
@@ -120,6 +142,7 @@ public final class ReplicaSurvey {
     long now = context.clock().nanos();
     Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
     view.membership().members().forEach(member -> nodes.add(member.nodeId()));
+    nodes.addAll(life.view().dispute().waiters().nodes());
     nodes.removeIf(
         node ->
             node == context.node()
@@ -205,6 +228,11 @@ public final class ReplicaSurvey {
       mailbox.execute(
           () -> {
             learn(question.getDispute());
+            if (question.getWaitsAt() > 0 && !context.isWitness()) {
+              life.step(
+                  new LifeEvent.WaitHeard(
+                      node, question.getWaitsAt(), question.getDispute().getDecision().getRound()));
+            }
             if (question.getPlansSkip()) {
               life.step(new LifeEvent.SkipPlanned());
             }

@@ -20,7 +20,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
       return StateCondition.UNKNOWN;
     } else if (life.isRebuilding()) {
       return StateCondition.FAULTY;
-    } else if (life.isInDispute()) {
+    } else if (life.isInDispute() || life.dispute().waiters().hasSilentOne()) { // Rule K7.
       return StateCondition.DISPUTED;
     }
     return life.isWaiting() ? StateCondition.WAITING : StateCondition.INTACT;

@@ -12,14 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param decision the last decision
  * @param evidence the difference since that decision; null if there is no dispute
  * @param since the instance of the first such evidence on this replica
+ * @param waiters the replicas that have told this one of a wait since that decision
  */
 public record DisputeState(
-    Decision decision, @Nullable Evidence evidence, long since, Standing standing) {
-  public static final DisputeState NONE = new DisputeState(Decision.NONE, null, 0, Standing.IN_USE);
+    Decision decision,
+    @Nullable Evidence evidence,
+    long since,
+    Standing standing,
+    Waiters waiters) {
+  public static final DisputeState NONE =
+      new DisputeState(Decision.NONE, null, 0, Standing.IN_USE, Waiters.NONE);
 
   /** A replica that may have been outvoted, and does not know the digests. */
   public static final DisputeState UNKNOWN =
-      new DisputeState(Decision.NONE, Evidence.UNKNOWN, 0, Standing.OUTVOTED);
+      new DisputeState(Decision.NONE, Evidence.UNKNOWN, 0, Standing.OUTVOTED, Waiters.NONE);
 
   /** The consequence for the state of this replica. */
   public enum Standing {
@@ -76,7 +82,8 @@ public record DisputeState(
         next,
         null,
         0,
-        applies && !next.keepers().contains(self) ? Standing.OVERRULED : Standing.IN_USE);
+        applies && !next.keepers().contains(self) ? Standing.OVERRULED : Standing.IN_USE,
+        Waiters.NONE);
   }
 
   private DisputeState with(Evidence found, int self, Skips skips) {
@@ -88,14 +95,19 @@ public record DisputeState(
     if (!isOverruled() && found.hasMajority() && found.contains(self)) {
       next = found.outvotes(self) ? Standing.OUTVOTED : Standing.IN_USE;
     }
-    return new DisputeState(decision, found, isOpen() ? since : found.instance(), next);
+    return new DisputeState(decision, found, isOpen() ? since : found.instance(), next, waiters);
   }
 
-  /** Ends a dispute that a skipped command explains. Rule K5. */
+  DisputeState with(Waiters next) {
+    return new DisputeState(decision, evidence, since, standing, next);
+  }
+
+  /** Ends a dispute and the waits that a skipped command explains. Rule K5. */
   DisputeState without(Skips skips) {
+    Waiters left = waiters.without(skips);
     return evidence != null && skips.span(since) && skips.span(evidence.instance())
-        ? new DisputeState(decision, null, 0, isOverruled() ? standing : Standing.IN_USE)
-        : this;
+        ? new DisputeState(decision, null, 0, isOverruled() ? standing : Standing.IN_USE, left)
+        : with(left);
   }
 
   /**
@@ -120,12 +132,14 @@ public record DisputeState(
             decision.instance(),
             List.copyOf(keepers),
             decision.passed());
-    return new DisputeState(wider, evidence, since, standing);
+    return new DisputeState(wider, evidence, since, standing, waiters);
   }
 
   /** Notes that the overruled state is gone. */
   DisputeState replaced() {
-    return isOverruled() ? new DisputeState(decision, evidence, since, Standing.IN_USE) : this;
+    return isOverruled()
+        ? new DisputeState(decision, evidence, since, Standing.IN_USE, waiters)
+        : this;
   }
 
   /** Returns whether a node has a digest in the dispute, or was named in the last decision. */

@@ -36,6 +36,10 @@ public final class Life {
   private final Output out = new Output();
   private final Backoff backoff = new Backoff();
   private final Polls polls;
+
+  /** The surveys that follow the {@link Waiters}, beside those for the own state. */
+  private final Polls waiterPolls;
+
   private Skips skips;
   private DisputeState dispute;
   private LifeView view;
@@ -74,6 +78,7 @@ public final class Life {
     this.dispute = dispute;
     this.setup = setup;
     this.polls = new Polls(setup, out);
+    this.waiterPolls = new Polls(setup, out);
     this.skips = skips;
     this.view = snapshot();
   }
@@ -139,7 +144,7 @@ public final class Life {
         state == State.REBUILDING && rebuild != null ? rebuild.wanted() : 0,
         claim != null,
         hasTold,
-        warning,
+        warning != null ? warning : dispute.waiters().describe(),
         rebuild != null && rebuild.keepsFiles(),
         state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
         replayUpTo,
@@ -211,6 +216,9 @@ public final class Life {
         overrule();
       }
       proceed();
+      if (!dispute.waiters().isEmpty()) {
+        waiterPolls.begin();
+      }
     }
 
     @Override
@@ -241,13 +249,12 @@ public final class Life {
       failure = thrown;
       failedAt = now.nanos();
       wait = new CommandWait(thrown, provesDamage, now);
+      setWaiters(dispute.waiters().without(each -> each.instance() == thrown.instance()));
       if (!now.hasFormat()) { // Rule K1.
         end(wait.reason());
         return;
       }
-      if (hasStarted && participation == Participation.VOTES) {
-        out.add(new LifeEffect.KeepLog());
-      }
+      keepLog();
       if (setup.origin() == Setup.Origin.TYPE) { // Rule K2.
         rebuild = Rebuild.ofOwnState(setup, out, thrown);
         rebuild.pause(backoff.next());
@@ -426,6 +433,38 @@ public final class Life {
       }
     }
 
+    /** Rule K7. */
+    @Override
+    public void waitHeard(LifeEvent.WaitHeard event) {
+      boolean isShared = wait != null && wait.failure().instance() == event.instance();
+      if (isShared || event.round() < dispute.decision().round()) {
+        return;
+      }
+      setWaiters(dispute.waiters().with(event.node(), event.instance()).without(skips));
+      if (hasStarted && !dispute.waiters().isEmpty() && !waiterPolls.areRunning()) {
+        waiterPolls.begin();
+        keepLog();
+      }
+    }
+
+    @Override
+    public void replicaGone(int node) {
+      setWaiters(dispute.waiters().without(each -> each.node() == node));
+    }
+
+    private void setWaiters(Waiters next) {
+      if (next.hasSilentOne() && !dispute.waiters().hasSilentOne()) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
+      }
+      setDispute(dispute.with(next));
+    }
+
+    private void keepLog() {
+      if (hasStarted && participation == Participation.VOTES) {
+        out.add(new LifeEffect.KeepLog());
+      }
+    }
+
     private void overrule() {
       if (rebuild != null && rebuild.isMarked()) {
         return;
@@ -584,6 +623,7 @@ public final class Life {
     @Override
     public void tick(long ticket) {
       polls.tick(ticket);
+      waiterPolls.tick(ticket);
       if (isAt(Step.PAUSING)) {
         stepDone(ticket);
       }
@@ -591,10 +631,23 @@ public final class Life {
 
     @Override
     public void surveyed(LifeEvent.Surveyed event) {
-      if (!polls.awaits(event.ticket())) {
-        return;
+      if (waiterPolls.awaits(event.ticket())) {
+        followWaiters(event.survey());
+      } else if (polls.awaits(event.ticket())) {
+        followOwnState(event.survey());
       }
-      Survey survey = event.survey();
+    }
+
+    private void followWaiters(Survey survey) {
+      setWaiters(dispute.waiters().after(survey, now.newestCheckpoint()));
+      if (dispute.waiters().isEmpty()) {
+        waiterPolls.end();
+      } else {
+        waiterPolls.repeatLater(now);
+      }
+    }
+
+    private void followOwnState(Survey survey) {
       if (claim != null && deletesFirst(claim, survey)) {
         return;
       }

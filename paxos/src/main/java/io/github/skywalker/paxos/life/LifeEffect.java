@@ -169,9 +169,7 @@ public sealed interface LifeEffect {
     }
   }
 
-  /**
-   * The replica has failed at a command. The log must show that it is chosen, for the next start.
-   */
+  /** A replica has failed at a command. The log must show that it is chosen, for the next start. */
   record KeepLog() implements LifeEffect {
     @Override
     public void to(Handler handler) {

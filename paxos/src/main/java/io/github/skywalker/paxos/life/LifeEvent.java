@@ -152,6 +152,26 @@ public sealed interface LifeEvent {
     }
   }
 
+  /**
+   * Another replica waits at a command. Rule K7.
+   *
+   * @param round the {@link Decision#round} that this other replica knows
+   */
+  record WaitHeard(int node, long instance, int round) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.waitHeard(this);
+    }
+  }
+
+  /** The state of another replica no longer exists, or an operator has removed that replica. */
+  record ReplicaGone(int node) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.replicaGone(node);
+    }
+  }
+
   /** An operator is about to skip the failed command, so no attempt may execute it. Rule K3. */
   record SkipPlanned() implements LifeEvent {
     @Override
@@ -237,6 +257,10 @@ public sealed interface LifeEvent {
     void compared(Compared event);
 
     void disputeLearned(DisputeLearned event);
+
+    void waitHeard(WaitHeard event);
+
+    void replicaGone(int node);
 
     void skipPlanned();
 

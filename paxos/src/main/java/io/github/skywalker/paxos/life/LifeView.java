@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     its state; 0 if it wants none
  * @param mayDelete whether the replica is about to delete its state. Rule H5.
  * @param hasTold whether the listeners know that the replica serves nothing
- * @param warning describes a fault that cannot be repaired, with which the replica continues
+ * @param warning describes a fault that needs an operator, and with which the replica continues
  * @param keepsFiles whether new machines must get the files of the former ones
  * @param isRevocable whether an overruled state still exists, so that an operator can name it
  * @param replayUpTo the last chosen instance that the log held at the start
@@ -59,6 +59,11 @@ public record LifeView(
   /** Returns whether this state may be the only right one, because digests have differed. */
   public boolean isInDispute() {
     return dispute.isOpen();
+  }
+
+  /** Returns whether the log may lead to the only right state. Rules H8, K7. */
+  public boolean keepsLog() {
+    return dispute.isOpen() || !dispute.waiters().isEmpty();
   }
 
   /** Returns whether the machines run, and serve nothing because a majority has another digest. */

@@ -25,6 +25,11 @@ public record HeardCopies(PeerGroups peers, Grants grants, Clock clock) implemen
   }
 
   @Override
+  public boolean lacks(int node, int group) {
+    return peers.lacks(node, group) && !peers.cannotOpen(node, group);
+  }
+
+  @Override
   public boolean executes(int node, int group) {
     PeerGroups.Hosted hosted = running(node, group);
     return hosted != null && !hosted.machinesStopped() && !peers.isClosing(node);

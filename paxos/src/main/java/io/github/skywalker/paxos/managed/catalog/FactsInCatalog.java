@@ -18,6 +18,12 @@ public record FactsInCatalog(ClusterView view) implements CatalogFacts {
   }
 
   @Override
+  public boolean hasLostState(int node, boolean isMember) {
+    CatalogNode row = view.catalog().node(node);
+    return row != null && row.getState() == CatalogNode.State.LOST;
+  }
+
+  @Override
   public boolean knowsVersions(int group) {
     return view.hasFormat5() && view.catalog().group(group) != null;
   }
