@@ -363,14 +363,16 @@ final class RebuildsRun {
   }
 
   /**
-   * Two machines throw at each attempt. One also misses values that only a checkpoint still has.
+   * Two machines throw at each attempt. One also misses values that only a checkpoint still has,
+   * because its node has crashed before it reached the command.
    */
   private void faultRecurs() {
     Host writer = cluster.anyOf(table.hosts);
     Host absent = others(writer).get(0);
     Host needed = others(writer).get(1);
-    throwOn(List.of(absent), writer);
-    write(writer, 2);
+    absent.occupyMachines(100 * script.swarm.leaseNanos);
+    strike(List.of(absent), Bug.THROWS);
+    write(writer, 3);
     script.crash(absent);
     write(writer, 2);
     List.of(writer, needed).forEach(this::cleanLog);
