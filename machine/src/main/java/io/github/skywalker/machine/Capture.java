@@ -128,6 +128,9 @@ public final class Capture implements AutoCloseable {
         });
     snapshots.clear();
     feed.close();
+    if (requests != null) {
+      requests.close();
+    }
     Runnable task = whenClosed;
     whenClosed = () -> {};
     task.run();

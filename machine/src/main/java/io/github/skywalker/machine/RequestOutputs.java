@@ -1,71 +1,70 @@
 package io.github.skywalker.machine;
 
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The outputs that the {@link RequestTable}s of all groups of a node keep. The oldest output is
- * dropped first, whichever group has produced it.
+ * dropped first, whichever group has produced it. A table has only a number for each output, its
+ * ticket.
  *
  * <p>Thread: any.
  */
 final class RequestOutputs {
-
   /** The most memory for all outputs. One group alone never reaches it. */
   static final int MAX_BYTES = 32 << 20;
 
+  /** The ticket of an output that was not kept. */
+  static final long UNKNOWN = -1;
+
+  /** The ticket of the output null. */
+  static final long NULL = 0;
+
   /** The approximate memory of an output without its bytes. */
-  private static final int OVERHEAD_BYTES = 48;
+  private static final int OVERHEAD_BYTES = 88;
 
-  /** One output. It has no reference to its table, so a closed group leaves only its outputs. */
-  static final class Kept {
-    final int length;
-    private volatile byte @Nullable [] bytes;
+  /** The lowest bits of a ticket hold the length of its output. */
+  private static final int LENGTH_BITS = 16;
 
-    /** The neighbours in the ring of all outputs. Guarded by the store. */
-    private Kept older = this;
-
-    private Kept newer = this;
-
-    private Kept(byte[] bytes) {
-      this.length = bytes.length;
-      this.bytes = bytes;
-    }
-
-    /** Returns the output, which must not be changed; null if it was dropped. */
-    byte @Nullable [] bytes() {
-      return bytes;
-    }
-  }
-
-  /** The place in the ring between the newest and the oldest output. */
-  private final Kept ends = new Kept(new byte[0]);
-
+  private final Map<Long, byte[]> byTicket = new LinkedHashMap<>();
+  private long issued;
   private long usedBytes;
 
-  /** Keeps an output without copying it, and drops the oldest ones to make room. */
-  synchronized Kept keep(byte[] output) {
-    Kept kept = new Kept(output);
-    kept.older = ends.older;
-    kept.newer = ends;
-    ends.older.newer = kept;
-    ends.older = kept;
-    usedBytes += OVERHEAD_BYTES + kept.length;
-    while (usedBytes > MAX_BYTES) {
-      drop(ends.newer);
+  /**
+   * Keeps an output without copying it, drops the oldest ones to make room, and returns its ticket.
+   */
+  synchronized long keep(byte[] output) {
+    long ticket = (++issued << LENGTH_BITS) + output.length;
+    byTicket.put(ticket, output);
+    usedBytes += OVERHEAD_BYTES + output.length;
+    for (Iterator<byte[]> oldest = byTicket.values().iterator(); usedBytes > MAX_BYTES; ) {
+      usedBytes -= OVERHEAD_BYTES + oldest.next().length;
+      oldest.remove();
     }
-    return kept;
+    return ticket;
+  }
+
+  /** Returns an output, which must not be changed; null if the ticket has none, or no longer. */
+  synchronized byte @Nullable [] find(long ticket) {
+    return byTicket.get(ticket);
   }
 
   /** Drops an output, unless it was dropped before. */
-  synchronized void drop(Kept kept) {
-    if (kept.bytes == null) {
-      return;
+  synchronized void drop(long ticket) {
+    if (byTicket.remove(ticket) != null) {
+      usedBytes -= OVERHEAD_BYTES + lengthOf(ticket);
     }
-    kept.bytes = null;
-    kept.older.newer = kept.newer;
-    kept.newer.older = kept.older;
-    kept.older = kept;
-    kept.newer = kept;
-    usedBytes -= OVERHEAD_BYTES + kept.length;
+  }
+
+  /** Whether a ticket was returned by {@link #keep}. */
+  static boolean hasBytes(long ticket) {
+    return ticket > NULL;
+  }
+
+  /** Returns the length of the output for which {@link #keep} has returned a ticket. */
+  static int lengthOf(long ticket) {
+    return (int) (ticket % (1 << LENGTH_BITS));
   }
 }

@@ -1,15 +1,13 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.RequestId;
+import io.github.skywalker.machine.RequestRows.Row;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,7 @@ final class RequestTable {
    */
   static final long MAX_AHEAD_MILLIS = 2_000;
 
-  /** The most requests in the table. With their ids and rows, they use about 15 MB. */
+  /** The most requests in the table. They take about 4 MB of {@link RequestPages}. */
   static final int MAX_REQUESTS = 100_000;
 
   /** The largest output that is kept. */
@@ -46,27 +44,9 @@ final class RequestTable {
   /** The format of a table that has requests from before a reset of the time. */
   private static final byte FORMAT_AFTER_RESET = 2;
 
-  /**
-   * A request that was executed.
-   *
-   * @param output null if the machine has returned null, or the output was not kept
-   */
-  private record Row(long instance, RequestOutputs.@Nullable Kept output, boolean isOutputKnown) {
-    RowCopy read(RequestId request) {
-      byte[] bytes = output == null ? null : output.bytes();
-      return new RowCopy(
-          request, instance, bytes, isOutputKnown && (output == null || bytes != null));
-    }
-  }
-
-  /** A row with the output that it had at one moment. */
-  @SuppressWarnings("ArrayRecordComponent")
-  private record RowCopy(
-      RequestId request, long instance, byte @Nullable [] output, boolean isOutputKnown) {}
-
   private final RequestOutputs outputs;
 
-  private final TreeMap<RequestId, Row> rows = new TreeMap<>();
+  private final RequestRows rows;
 
   /** The time of the newest request that was forgotten, in milliseconds since 1970. */
   private long forgottenUpTo;
@@ -76,7 +56,7 @@ final class RequestTable {
    * time. They are kept apart, because they would push all new requests out of a full table. Rule
    * E9.
    */
-  private final TreeMap<RequestId, Long> ahead = new TreeMap<>();
+  private final RequestRows ahead;
 
   /** The time of the newest request that was forgotten, and was in the future after a reset. */
   private long forgottenAheadUpTo;
@@ -88,6 +68,8 @@ final class RequestTable {
 
   RequestTable(StoredResults store) {
     this.outputs = store.requestOutputs;
+    this.rows = new RequestRows(store.requestPages);
+    this.ahead = new RequestRows(store.requestPages);
   }
 
   /**
@@ -97,14 +79,11 @@ final class RequestTable {
    */
   @Nullable FirstResult find(RequestId request, long time) {
     Row row = rows.get(request);
+    row = row != null ? row : ahead.get(request);
     if (row != null) {
-      RowCopy found = row.read(request);
-      byte[] output = found.output == null ? null : found.output.clone();
-      return new FirstResult(row.instance, output, found.isOutputKnown);
-    }
-    Long instance = ahead.get(request);
-    if (instance != null) {
-      return new FirstResult(instance, null, false);
+      byte[] output = outputs.find(row.output());
+      return new FirstResult(
+          row.instance(), output == null ? null : output.clone(), isKnown(row, output));
     }
     if (request.millis() <= forgottenUpTo || request.millis() < time - RETENTION_MILLIS) {
       return FirstResult.TOO_OLD;
@@ -116,6 +95,10 @@ final class RequestTable {
     return request.millis() <= forgottenAheadUpTo ? FirstResult.TOO_OLD : FirstResult.AHEAD;
   }
 
+  private static boolean isKnown(Row row, byte @Nullable [] output) {
+    return output != null || row.output() == RequestOutputs.NULL;
+  }
+
   /**
    * Makes room for the requests of a new era, and keeps those that were executed. Rule E9.
    *
@@ -123,14 +106,13 @@ final class RequestTable {
    */
   void timeWasReset(long time) {
     long latest = time + MAX_AHEAD_MILLIS;
-    while (!rows.isEmpty() && rows.lastKey().millis() > latest) {
-      Map.Entry<RequestId, Row> last = rows.pollLastEntry();
-      dropOutput(last.getValue());
-      ahead.put(last.getKey(), last.getValue().instance);
+    while (!rows.isEmpty() && rows.last().request().millis() > latest) {
+      Row last = dropOutput(rows.removeLast());
+      ahead.put(last);
     }
     droppedUpTo = null;
     while (ahead.size() > MAX_REQUESTS) {
-      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, ahead.pollLastEntry().getKey().millis());
+      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, ahead.removeLast().request().millis());
     }
     // New requests cannot be told from forgotten ones. They wait for one retention period at most.
     if (forgottenUpTo > time + RETENTION_MILLIS) {
@@ -150,42 +132,41 @@ final class RequestTable {
     byte[] kept =
         output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES ? bytes.clone() : null;
     put(request, instance, kept, isOutputKnown && (output == null || kept != null));
-    while (rows.size() > MAX_REQUESTS || rows.firstKey().millis() < time - RETENTION_MILLIS) {
-      Map.Entry<RequestId, Row> first = rows.pollFirstEntry();
-      forgottenUpTo = Math.max(forgottenUpTo, first.getKey().millis());
-      dropOutput(first.getValue());
+    while (rows.size() > MAX_REQUESTS || startsWithExpired(rows, time)) {
+      forgottenUpTo = Math.max(forgottenUpTo, dropOutput(rows.removeFirst()).request().millis());
     }
-    while (!ahead.isEmpty() && ahead.firstKey().millis() < time - RETENTION_MILLIS) {
-      forgottenUpTo = Math.max(forgottenUpTo, ahead.pollFirstEntry().getKey().millis());
+    while (startsWithExpired(ahead, time)) {
+      forgottenUpTo = Math.max(forgottenUpTo, ahead.removeFirst().request().millis());
     }
     dropOutputs();
   }
 
+  private static boolean startsWithExpired(RequestRows some, long time) {
+    return !some.isEmpty() && some.first().request().millis() < time - RETENTION_MILLIS;
+  }
+
   private void put(RequestId request, long instance, byte @Nullable [] output, boolean isKnown) {
-    rows.put(request, new Row(instance, output == null ? null : outputs.keep(output), isKnown));
+    long withoutBytes = isKnown ? RequestOutputs.NULL : RequestOutputs.UNKNOWN;
+    rows.put(new Row(request, instance, output == null ? withoutBytes : outputs.keep(output)));
     outputBytes += output == null ? 0 : output.length;
   }
 
-  private void dropOutput(Row row) {
-    if (row.output != null) {
-      outputBytes -= row.output.length;
-      outputs.drop(row.output);
+  /** Frees the output of a row, and returns the row without it. */
+  private Row dropOutput(Row row) {
+    if (RequestOutputs.hasBytes(row.output())) {
+      outputBytes -= RequestOutputs.lengthOf(row.output());
+      outputs.drop(row.output());
     }
+    return new Row(row.request(), row.instance(), RequestOutputs.UNKNOWN);
   }
 
   private void dropOutputs() {
     while (outputBytes > MAX_OUTPUTS_BYTES) {
-      Map.Entry<RequestId, Row> next =
-          droppedUpTo == null ? rows.firstEntry() : rows.higherEntry(droppedUpTo);
-      if (next == null) {
-        droppedUpTo = null; // An earlier request was added later.
-        continue;
-      }
-      droppedUpTo = next.getKey();
-      Row row = next.getValue();
-      if (row.output != null) {
-        dropOutput(row);
-        rows.put(next.getKey(), new Row(row.instance, null, false));
+      Row next = rows.after(droppedUpTo);
+      // After the last row, the search begins again: an earlier request was added later.
+      droppedUpTo = next == null ? null : next.request();
+      if (next != null && RequestOutputs.hasBytes(next.output())) {
+        rows.put(dropOutput(next));
       }
     }
   }
@@ -203,25 +184,31 @@ final class RequestTable {
 
   /** Like {@link #copy()}, with the encoded sessions, which follow the requests in their file. */
   Copy copy(byte[] sessions) {
-    List<RowCopy> all = new ArrayList<>(rows.size());
-    rows.forEach((request, row) -> all.add(row.read(request)));
-    return new Copy(forgottenUpTo, all, forgottenAheadUpTo, new TreeMap<>(ahead), sessions);
+    return new Copy(
+        outputs, forgottenUpTo, rows.copy(), forgottenAheadUpTo, ahead.copy(), sessions);
   }
 
-  /** The content of a table at one instance. Never changed. Thread: any. */
+  /**
+   * The requests of a table at one instance. It lacks the outputs that the node has dropped since
+   * then. Thread: any.
+   */
   static final class Copy {
+    private final RequestOutputs outputs;
     private final long forgottenUpTo;
-    private final List<RowCopy> rows;
+    private final RequestRows rows;
     private final long forgottenAheadUpTo;
-    private final Map<RequestId, Long> ahead;
+    private final RequestRows ahead;
     private final byte[] sessions;
+    private boolean isClosed;
 
     private Copy(
+        RequestOutputs outputs,
         long forgottenUpTo,
-        List<RowCopy> rows,
+        RequestRows rows,
         long forgottenAheadUpTo,
-        Map<RequestId, Long> ahead,
+        RequestRows ahead,
         byte[] sessions) {
+      this.outputs = outputs;
       this.forgottenUpTo = forgottenUpTo;
       this.rows = rows;
       this.forgottenAheadUpTo = forgottenAheadUpTo;
@@ -230,34 +217,54 @@ final class RequestTable {
     }
 
     /** Encodes the table for {@link RequestTable#restore}. */
-    byte[] encode() throws IOException {
+    synchronized byte[] encode() throws IOException {
+      if (isClosed) {
+        throw new IOException("the captured requests were released");
+      }
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      DataOutputStream out = new DataOutputStream(bytes);
+      try {
+        write(new DataOutputStream(bytes));
+      } catch (UncheckedIOException unreadable) {
+        throw new IOException(unreadable.getMessage(), unreadable.getCause());
+      }
+      return bytes.toByteArray();
+    }
+
+    private void write(DataOutputStream out) throws IOException {
       boolean isAfterReset = forgottenAheadUpTo != 0 || !ahead.isEmpty();
       out.writeByte(isAfterReset ? FORMAT_AFTER_RESET : FORMAT);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
-      for (RowCopy row : rows) {
-        out.writeLong(row.request.millis());
-        out.writeLong(row.request.random());
-        out.writeLong(row.instance);
-        out.writeBoolean(row.isOutputKnown);
-        out.writeShort(row.output == null ? -1 : row.output.length);
-        if (row.output != null) {
-          out.write(row.output);
+      for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
+        write(out, row);
+        byte[] output = outputs.find(row.output());
+        out.writeBoolean(isKnown(row, output));
+        out.writeShort(output == null ? -1 : output.length);
+        if (output != null) {
+          out.write(output);
         }
       }
       if (isAfterReset) {
         out.writeLong(forgottenAheadUpTo);
         out.writeInt(ahead.size());
-        for (Map.Entry<RequestId, Long> each : ahead.entrySet()) {
-          out.writeLong(each.getKey().millis());
-          out.writeLong(each.getKey().random());
-          out.writeLong(each.getValue());
+        for (Row row = ahead.after(null); row != null; row = ahead.after(row.request())) {
+          write(out, row);
         }
       }
       out.write(sessions);
-      return bytes.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, Row row) throws IOException {
+      out.writeLong(row.request().millis());
+      out.writeLong(row.request().random());
+      out.writeLong(row.instance());
+    }
+
+    /** Frees the pages that only this copy has. */
+    synchronized void close() {
+      isClosed = true;
+      rows.clear();
+      ahead.clear();
     }
   }
 
@@ -269,7 +276,9 @@ final class RequestTable {
    * @throws IOException if the bytes are not an encoded table
    */
   byte[] restore(byte @Nullable [] encoded) throws IOException {
-    rows.values().forEach(this::dropOutput);
+    for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
+      var unused = dropOutput(row);
+    }
     rows.clear();
     ahead.clear();
     forgottenAheadUpTo = 0;
@@ -295,7 +304,8 @@ final class RequestTable {
     if (format == FORMAT_AFTER_RESET) {
       forgottenAheadUpTo = in.readLong();
       for (int left = in.readInt(); left > 0; left--) {
-        ahead.put(new RequestId(in.readLong(), in.readLong()), in.readLong());
+        RequestId request = new RequestId(in.readLong(), in.readLong());
+        ahead.put(new Row(request, in.readLong(), RequestOutputs.UNKNOWN));
       }
     }
     return in.readAllBytes();

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.storage.disk.PageFile;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,8 +35,26 @@ public final class StoredResults {
   /** The outputs of requests with an id, which have their own bound. Rule E8. */
   final RequestOutputs requestOutputs = new RequestOutputs();
 
-  /** Creates an empty store. */
-  public StoredResults() {}
+  /** The ids of these requests. Rule Q15. */
+  final RequestPages requestPages;
+
+  /** Creates an empty store that holds all request ids on the heap. */
+  public StoredResults() {
+    this(null, RequestPages.MAX_HEAP_BYTES);
+  }
+
+  /**
+   * Creates an empty store.
+   *
+   * @param requestIds takes the request ids beyond their bound on the heap; null for no bound
+   */
+  public StoredResults(@Nullable PageFile requestIds) {
+    this(requestIds, RequestPages.MAX_HEAP_BYTES);
+  }
+
+  StoredResults(@Nullable PageFile requestIds, long maxBytesOfIds) {
+    this.requestPages = new RequestPages(requestIds, maxBytesOfIds);
+  }
 
   /** The results of one session, by sequence number. Any of them may disappear at any time. */
   final class OfSession {

@@ -9,10 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.RequestId;
+import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.PageFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which requests are executed, and which outputs are kept. */
 final class RequestTableTest {
@@ -99,13 +104,34 @@ final class RequestTableTest {
         kept += output == null ? 0 : output.length;
       }
     }
-    assertTrue(kept > 30 << 20 && kept <= 32 << 20, kept + " bytes");
+    assertTrue(kept > 29 << 20 && kept <= 32 << 20, kept + " bytes");
     RequestId request = new RequestId(NOW, 0);
     assertTrue(groups.get(99).find(request, NOW).isOutputKnown());
     for (RequestTable oldest : List.of(groups.get(0), throughCheckpoint(groups.get(0)))) {
       FirstResult found = oldest.find(request, NOW);
       assertEquals(7, found.instance(), "the request is not executed again");
       assertFalse(found.isOutputKnown());
+    }
+  }
+
+  @Test
+  void theIdsOfAllGroupsOfANodeHaveOneBoundOnTheHeap(@TempDir Path directory) throws IOException {
+    StoredResults node =
+        new StoredResults(new PageFile(new FileDisk(), directory, "ids", 0), 1 << 20);
+    List<RequestTable> groups = Stream.generate(() -> new RequestTable(node)).limit(50).toList();
+    int requests = 2_000;
+    for (int i = 0; i < requests; i++) {
+      for (RequestTable group : groups) {
+        group.add(new RequestId(NOW + i, i), NOW + i, i + 1, null, true);
+      }
+    }
+
+    assertTrue(node.requestPages.heapBytes() < (1 << 20) + (8 << 10));
+    assertTrue(Files.size(directory.resolve("ids")) > 1 << 20);
+    for (RequestTable group : List.of(groups.get(0), throughCheckpoint(groups.get(1)))) {
+      for (int i = 0; i < requests; i++) {
+        assertEquals(i + 1, group.find(new RequestId(NOW + i, i), NOW + requests).instance());
+      }
     }
   }
 

@@ -32,7 +32,7 @@ public final class NodeResources {
   private final BoundAddress address;
   private final NodeStorage storage;
   private final LogWriter writer;
-  private final StoredResults storedResults = new StoredResults();
+  private final StoredResults storedResults;
   private final BlockCache eventBlocks = new BlockCache();
   private final OpenMachines machines = new OpenMachines();
 
@@ -62,6 +62,7 @@ public final class NodeResources {
       throw failed;
     }
     this.address = bound;
+    this.storedResults = new StoredResults(storage.requestIds());
     int batchBytes = Math.min(LogWriter.DEFAULT_MAX_BATCH_BYTES, options.segmentBytes() / 4);
     this.writer = new LogWriter(storage.log(), loops.ofLog(), clock(), written, batchBytes);
   }

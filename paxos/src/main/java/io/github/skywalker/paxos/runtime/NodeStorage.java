@@ -7,6 +7,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.MemoryLogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.PageFile;
 import io.github.skywalker.storage.disk.SpillFiles;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -41,6 +42,7 @@ public final class NodeStorage implements Closeable {
   private final int boot;
   private final SpillStore results;
   private final SpillStore messages;
+  private final @Nullable PageFile requestIds;
   private final AtomicBoolean open = new AtomicBoolean(true);
 
   private NodeStorage(
@@ -57,6 +59,10 @@ public final class NodeStorage implements Closeable {
     this.messages =
         new SpillStore(
             options.maxBacklogBytes(), spillFiles("waiting-messages", options, background));
+    this.requestIds =
+        onDisk
+            ? new PageFile(disk, dataDirectory, "request-ids", options.diskReserveBytes())
+            : null;
   }
 
   private @Nullable SpillFiles spillFiles(String name, NodeOptions options, RunLoop background) {
@@ -165,6 +171,11 @@ public final class NodeStorage implements Closeable {
     return messages;
   }
 
+  /** Returns the file for request ids; null if the node keeps its data in memory only. */
+  public @Nullable PageFile requestIds() {
+    return requestIds;
+  }
+
   /** Returns the stored facts about the node and its peers. */
   public NodeDirectory directory() {
     return directory;
@@ -195,6 +206,9 @@ public final class NodeStorage implements Closeable {
       try {
         results.close();
         messages.close();
+        if (requestIds != null) {
+          requestIds.close();
+        }
         store.close();
       } finally {
         directory.close();

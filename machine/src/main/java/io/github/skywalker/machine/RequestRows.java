@@ -1,0 +1,258 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.RequestId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executed requests, sorted by their ids. The rows are in {@link RequestPages}, so each method can
+ * throw an {@link java.io.UncheckedIOException}. Only the list of the pages is always on the heap.
+ *
+ * <p>Thread: one at a time. A {@link #copy} may be used by another one.
+ */
+final class RequestRows {
+  private static final int ROW_LONGS = 4;
+  private static final int PAGE_ROWS = RequestPages.PAGE_LONGS / ROW_LONGS;
+
+  /**
+   * A request that was executed.
+   *
+   * @param output a ticket of {@link RequestOutputs}
+   */
+  record Row(RequestId request, long instance, long output) {}
+
+  /** A page with at least one row. */
+  private static final class Leaf extends RequestPages.Page {
+    /** No id of an earlier leaf is as high as this one. It has no meaning in the first leaf. */
+    final RequestId lowest;
+
+    int count;
+
+    Leaf(RequestId lowest, int count) {
+      this.lowest = lowest;
+      this.count = count;
+    }
+  }
+
+  private final RequestPages pages;
+  private final List<Leaf> leaves = new ArrayList<>(0);
+  private boolean isRegistered;
+  private int size;
+
+  RequestRows(RequestPages pages) {
+    this.pages = pages;
+  }
+
+  int size() {
+    return size;
+  }
+
+  boolean isEmpty() {
+    return size == 0;
+  }
+
+  @Nullable Row get(RequestId request) {
+    if (isEmpty()) {
+      return null;
+    }
+    Leaf leaf = leaves.get(leafOf(request));
+    long[] content = read(leaf);
+    int at = search(content, leaf.count, request);
+    return at < 0 ? null : rowAt(content, at);
+  }
+
+  /** Returns the row with the lowest id. There must be one. */
+  Row first() {
+    return rowAt(read(leaves.get(0)), 0);
+  }
+
+  /** Returns the row with the highest id. There must be one. */
+  Row last() {
+    Leaf leaf = leaves.get(leaves.size() - 1);
+    return rowAt(read(leaf), leaf.count - 1);
+  }
+
+  /** Returns the first row after an id, or the first of all for null; null if there is none. */
+  @Nullable Row after(@Nullable RequestId request) {
+    if (isEmpty() || request == null) {
+      return isEmpty() ? null : first();
+    }
+    int index = leafOf(request);
+    Leaf leaf = leaves.get(index);
+    long[] content = read(leaf);
+    int at = search(content, leaf.count, request);
+    int next = at < 0 ? ~at : at + 1;
+    if (next < leaf.count) {
+      return rowAt(content, next);
+    }
+    return index + 1 < leaves.size() ? rowAt(read(leaves.get(index + 1)), 0) : null;
+  }
+
+  /** Adds a row, or replaces the one with its id. */
+  void put(Row row) {
+    synchronized (pages) {
+      if (isEmpty()) {
+        addLeaf(0, row.request, new long[ROW_LONGS], 0);
+      }
+      int index = leafOf(row.request);
+      if (leaves.get(index).count == PAGE_ROWS) {
+        split(index);
+        index = leafOf(row.request);
+      }
+      Leaf leaf = own(index);
+      long[] content = pages.read(leaf);
+      int at = search(content, leaf.count, row.request);
+      if (at < 0) {
+        at = ~at;
+        if (content.length == leaf.count * ROW_LONGS) {
+          content = Arrays.copyOf(content, Math.min(RequestPages.PAGE_LONGS, 2 * content.length));
+        }
+        moveRows(content, at, at + 1, leaf.count - at);
+        leaf.count++;
+        size++;
+      }
+      content[at * ROW_LONGS] = row.request.millis();
+      content[at * ROW_LONGS + 1] = row.request.random();
+      content[at * ROW_LONGS + 2] = row.instance;
+      content[at * ROW_LONGS + 3] = row.output;
+      pages.write(leaf, content);
+    }
+  }
+
+  /** Most ids are higher than all before, so the last leaf keeps most of its rows. */
+  private void split(int index) {
+    int kept = index == leaves.size() - 1 ? PAGE_ROWS * 7 / 8 : PAGE_ROWS / 2;
+    Leaf leaf = own(index);
+    long[] moved = Arrays.copyOfRange(pages.read(leaf), kept * ROW_LONGS, PAGE_ROWS * ROW_LONGS);
+    leaf.count = kept;
+    addLeaf(index + 1, rowAt(moved, 0).request, moved, PAGE_ROWS - kept);
+  }
+
+  private void addLeaf(int index, RequestId lowest, long[] content, int count) {
+    register();
+    Leaf leaf = new Leaf(lowest, count);
+    pages.write(leaf, content);
+    leaves.add(index, leaf);
+  }
+
+  private void register() {
+    if (!isRegistered) {
+      isRegistered = true;
+      pages.releaseAfter(this, leaves);
+    }
+  }
+
+  /** Removes the {@link #first} row, and returns it. */
+  Row removeFirst() {
+    return remove(0, 0);
+  }
+
+  /** Removes the {@link #last} row, and returns it. */
+  Row removeLast() {
+    return remove(leaves.size() - 1, leaves.get(leaves.size() - 1).count - 1);
+  }
+
+  private Row remove(int index, int at) {
+    synchronized (pages) {
+      Leaf leaf = own(index);
+      long[] content = pages.read(leaf);
+      Row row = rowAt(content, at);
+      size--;
+      if (--leaf.count == 0) {
+        pages.release(leaves.remove(index));
+      } else {
+        moveRows(content, at + 1, at, leaf.count - at);
+        pages.write(leaf, content);
+      }
+      return row;
+    }
+  }
+
+  /** Returns a leaf that no copy shares. */
+  private Leaf own(int index) {
+    Leaf leaf = leaves.get(index);
+    if (!leaf.isShared()) {
+      return leaf;
+    }
+    Leaf own = new Leaf(leaf.lowest, leaf.count);
+    pages.write(own, pages.read(leaf).clone());
+    pages.release(leaves.set(index, own));
+    return own;
+  }
+
+  /** Returns the same rows. They share their pages until one of the two objects changes them. */
+  RequestRows copy() {
+    RequestRows copy = new RequestRows(pages);
+    if (!isEmpty()) {
+      synchronized (pages) {
+        leaves.forEach(Leaf::retain);
+        copy.leaves.addAll(leaves);
+        copy.size = size;
+        copy.register();
+      }
+    }
+    return copy;
+  }
+
+  /** Removes all rows, and frees their pages. */
+  void clear() {
+    if (!isEmpty()) {
+      synchronized (pages) {
+        leaves.forEach(pages::release);
+        leaves.clear();
+        size = 0;
+      }
+    }
+  }
+
+  private long[] read(Leaf leaf) {
+    synchronized (pages) {
+      return pages.read(leaf);
+    }
+  }
+
+  /** Returns the index of the leaf in which an id is, or belongs. */
+  private int leafOf(RequestId request) {
+    int low = 0;
+    int high = leaves.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (leaves.get(middle).lowest.compareTo(request) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  /** Like {@link Arrays#binarySearch(long[], long)}, for the rows of a leaf. */
+  private static int search(long[] content, int count, RequestId request) {
+    int low = 0;
+    int high = count - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = idAt(content, middle).compareTo(request);
+      if (order == 0) {
+        return middle;
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle - 1;
+    }
+    return ~low;
+  }
+
+  private static RequestId idAt(long[] content, int at) {
+    return new RequestId(content[at * ROW_LONGS], content[at * ROW_LONGS + 1]);
+  }
+
+  private static Row rowAt(long[] content, int at) {
+    return new Row(idAt(content, at), content[at * ROW_LONGS + 2], content[at * ROW_LONGS + 3]);
+  }
+
+  private static void moveRows(long[] content, int from, int to, int count) {
+    System.arraycopy(content, from * ROW_LONGS, content, to * ROW_LONGS, count * ROW_LONGS);
+  }
+}
