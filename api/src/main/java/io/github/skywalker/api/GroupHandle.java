@@ -62,21 +62,13 @@ public interface GroupHandle {
   }
 
   /**
-   * Proposes a value with one {@linkplain ProposeOptions#requestId request id}, and repeats it
-   * while its outcome is unknown or the group is {@link Status#UNAVAILABLE}. The value is executed
-   * at most once. A repetition can be executed after later proposals, so wait for the result if the
-   * order matters.
-   *
-   * <p>{@link Status#HALTED} ends the repetitions, because this value may be the cause. So does
-   * {@link Status#STOPPED}.
-   *
-   * @param value the array is not copied: do not change it any more
-   * @param options the timeout is the deadline for all attempts. Without a request id, a new one is
-   *     used. Pass your own to continue after an unknown outcome.
-   * @return the result, at most 100 ms after the deadline. Its fate is {@code NEVER} only if no
-   *     attempt was executed. The future never completes exceptionally.
+   * The same as {@link #propose(byte[], ProposeOptions)}, which repeats a value in its place in the
+   * order until the outcome is known or the timeout has passed. To continue after an unknown
+   * outcome, pass a {@linkplain ProposeOptions#requestId request id} with each call.
    */
-  CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options);
+  default CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
+    return propose(value, options);
+  }
 
   /**
    * Asks the group a question, like {@link Node#query}.

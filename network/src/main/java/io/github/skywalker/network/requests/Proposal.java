@@ -37,12 +37,6 @@ final class Proposal implements Runnable {
   /** The result for the user; null while it is not known. */
   @Nullable ProposeResult result;
 
-  /** Whether {@link Repetitions} makes the attempts for this proposal. */
-  boolean repeats;
-
-  /** Whether the group has refused the request id as too old, as it will refuse it again. */
-  boolean isTooOld;
-
   Proposal(
       GroupKey group,
       byte[] value,
@@ -147,7 +141,7 @@ final class Proposal implements Runnable {
 
   /** Returns the result that a final reply stands for. */
   ProposeResult resultOf(GroupReply reply, @Nullable Object output) {
-    isTooOld = reply.getKind() == GroupReply.Kind.UNKNOWN;
+
     return switch (reply.getKind()) {
       case DONE ->
           new ProposeResult(

@@ -64,7 +64,7 @@ public final class RequestRouter<T> {
   private final Map<Long, Query<T>> queries = new HashMap<>();
   private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
   private final Map<Long, Queries<T>> queuesById = new HashMap<>();
-  private final Repetitions repetitions;
+
   private boolean ticks;
   private long sweptAt;
 
@@ -111,13 +111,6 @@ public final class RequestRouter<T> {
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.sweptAt = clock.nanos();
-    this.repetitions =
-        new Repetitions(
-            loop,
-            clock,
-            shared.random,
-            attempt -> begin(List.of(attempt)),
-            (group, task) -> callbacksOf(group).add(List.of(task)));
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get()));
     Arrays.setAll(
         intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
@@ -149,23 +142,8 @@ public final class RequestRouter<T> {
       Duration timeout,
       Limits ofGroup,
       ProposeCallback callback) {
-    submit(
-        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback),
-        ofGroup);
-  }
-
-  /** See {@link io.github.skywalker.api.GroupHandle#proposeUntilKnown}. Thread: any. */
-  CompletableFuture<ProposeResult> proposeUntilKnown(
-      GroupKey group, byte[] value, ProposeOptions how, Duration timeout) {
-    CompletableFuture<ProposeResult> result = newFuture(group);
     Proposal proposal =
-        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), result::complete);
-    proposal.repeats = true;
-    submit(proposal, Limits.NONE);
-    return result;
-  }
-
-  private void submit(Proposal proposal, Limits ofGroup) {
+        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
     ProposeResult refusal = intakeOf(proposal.group).propose(proposal, ofGroup);
     if (refusal != null) {
       Callbacks.call(() -> proposal.callback.done(refusal));
@@ -274,7 +252,7 @@ public final class RequestRouter<T> {
                 proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
         changed.add(session);
       }
-      session.add(proposal.repeats ? repetitions.first(proposal, now) : proposal, now);
+      session.add(proposal, now);
     }
     changed.forEach(each -> pump(each, now));
   }
@@ -328,11 +306,7 @@ public final class RequestRouter<T> {
   }
 
   /** Passes on the results of some proposals of one session. */
-  private void report(List<Proposal> ended) {
-    List<Proposal> proposals = repetitions.withoutRepeated(ended);
-    if (proposals.isEmpty()) {
-      return;
-    }
+  private void report(List<Proposal> proposals) {
     for (Proposal proposal : proposals) {
       if (proposal.mayStillBeExecuted()) {
         shared.destinations.detachValues(); // The callback may change the value.
@@ -486,7 +460,7 @@ public final class RequestRouter<T> {
       session.end(ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
       pump(session, clock.nanos());
     }
-    repetitions.endPauses(why).forEach(attempt -> report(List.of(attempt)));
+
     queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
     shared.preferred.clear();
     shared.nearest.clear();

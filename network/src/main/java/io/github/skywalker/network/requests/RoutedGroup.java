@@ -93,11 +93,6 @@ public final class RoutedGroup implements GroupHandle {
   }
 
   @Override
-  public CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
-    return router.proposeUntilKnown(key, value, options, timeout);
-  }
-
-  @Override
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
     return router.query(key, OptionalInt.empty(), question, consistency, timeout);
   }

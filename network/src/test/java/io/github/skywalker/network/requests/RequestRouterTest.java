@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -255,6 +256,21 @@ final class RequestRouterTest {
     assertEquals(
         List.of(2L, 4L, 7L, 8L, 9L, 11L), sent.stream().map(GroupRequest::getSequence).toList());
     assertEquals(1002, sent.get(1).getMachine());
+  }
+
+  @Test
+  void proposalsUntilKnownNeedNoRequestIdsAndShareARequestWithPlainOnes() {
+    openSessionWithRuns();
+    GroupHandle group = RoutedGroup.ofClient(GROUP.name(), router, null, TIMEOUT);
+    for (int i = 0; i < 50; i++) {
+      var unused = group.proposeUntilKnown(new byte[1], ProposeOptions.DEFAULT);
+      unused = group.propose(new byte[1]);
+    }
+
+    List<GroupRequest> sent = destinations.takeSent();
+
+    assertEquals(List.of(100), sent.stream().map(Runs::count).toList());
+    assertEquals(0, sent.get(0).getRequestMillis());
   }
 
   @Test

@@ -46,11 +46,11 @@ public final class TypedGroup<C, Q, R> {
   }
 
   /**
-   * Executes a command at most once. It is repeated with one request id until its outcome is known
-   * or its timeout has passed: see {@link GroupHandle#proposeUntilKnown}.
+   * Executes a command at most once, and in the order of the calls: see {@link
+   * GroupHandle#propose(byte[], ProposeOptions)}.
    */
   public CompletableFuture<R> propose(C command, ProposeOptions options) {
-    return handle.proposeUntilKnown(codecs.command(command), options).thenApply(codecs::result);
+    return handle.propose(codecs.command(command), options).thenApply(codecs::result);
   }
 
   /** Calls {@link #query(Object, ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */
