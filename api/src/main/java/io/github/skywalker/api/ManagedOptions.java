@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,7 @@ public final class ManagedOptions {
   /**
    * The address that other nodes and clients connect to.
    *
-   * <p>Required, unless {@link NodeOptions#self} is set.
+   * <p>Required, unless {@link NodeOptions#self} is set or the node is {@link #ephemeral}.
    */
   public Optional<Address> address() {
     return Optional.ofNullable(values.address);
@@ -51,7 +53,8 @@ public final class ManagedOptions {
   /**
    * The addresses at which a node with an empty data directory looks for the cluster. If nodes run
    * at all of them, and none belongs to a cluster, they found one. Each address must lead to one
-   * node, not to a load balancer.
+   * node, not to a load balancer. For {@link #ephemeral} nodes, a host name stands for all its
+   * addresses.
    *
    * <p>Required. Name the same three nodes, in different zones, on all nodes.
    */
@@ -93,6 +96,56 @@ public final class ManagedOptions {
   }
 
   /**
+   * Whether this node loses its address and its disk when it stops, as a pod of a Deployment does.
+   *
+   * <ul>
+   *   <li>A name in {@link #join} is resolved again at each attempt, to all its addresses. Without
+   *       {@link #address}, the node listens on the port of the first one, at the local address
+   *       that reaches it.
+   *   <li>{@link Node#close} first moves the replicas away, for at most {@link #drainTimeout}. A
+   *       group for which there is no other node shrinks, and grows again with the next node.
+   *   <li>If the node is down for three leases, its replicas are created elsewhere.
+   * </ul>
+   *
+   * <p>Default: false. The last two need format 6.
+   */
+  public boolean ephemeral() {
+    return values.ephemeral;
+  }
+
+  /**
+   * The least number of empty {@link #ephemeral} nodes that found a cluster by themselves. All of
+   * them must have found the same {@link #join} addresses for the {@link #foundingDelay}. {@link
+   * Catalog#foundCluster} needs no such number.
+   *
+   * <p>Default: 3.
+   */
+  public int foundingNodes() {
+    return values.foundingNodes;
+  }
+
+  /**
+   * The longest time in which a closing {@link #ephemeral} node moves its replicas away. It comes
+   * before the other steps of {@link Node#close}, and is no part of their timeout.
+   *
+   * <p>Default: 15 s.
+   */
+  public Duration drainTimeout() {
+    return values.drainTimeout;
+  }
+
+  /**
+   * The names of the groups without which the application cannot work. This node is {@linkplain
+   * Node#ready ready} only while each of them exists and has a majority, also if it has no replica
+   * of them. So the program must not wait for its readiness before it creates them.
+   *
+   * <p>Default: none.
+   */
+  public SortedSet<String> requiredGroups() {
+    return Collections.unmodifiableSortedSet(values.requiredGroups);
+  }
+
+  /**
    * The time after which the replicas of a node that is down are created on other nodes.
    *
    * <p>Default: 5 minutes. It should be longer than the restart of a machine.
@@ -104,7 +157,8 @@ public final class ManagedOptions {
   /**
    * The largest share of the nodes, in percent, that may be down while replicas are created in
    * place of theirs. More failures at once suggest a fault of the network, and the copies could
-   * overload the remaining nodes. A single node is always replaced.
+   * overload the remaining nodes. A single node is always replaced. Nodes that were closed in order
+   * and {@link #ephemeral} ones do not count.
    *
    * <p>Default: 35, which covers one of three equal zones.
    */
@@ -205,6 +259,10 @@ public final class ManagedOptions {
     private boolean mayFound = true;
     private Duration foundingDelay = Duration.ofSeconds(4);
     private Duration replaceAfter = Duration.ofMinutes(5);
+    private boolean ephemeral;
+    private int foundingNodes = 3;
+    private Duration drainTimeout = Duration.ofSeconds(15);
+    private SortedSet<String> requiredGroups = new TreeSet<>();
     private int maxDownPercent = 35;
     private int maxMovesPerNode = 8;
     private Duration moveTimeout = Duration.ofMinutes(30);
@@ -264,6 +322,32 @@ public final class ManagedOptions {
                   time,
                   Duration.ofMillis(100),
                   Duration.ofMinutes(10));
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#ephemeral}. */
+    public Builder ephemeral(boolean isEphemeral) {
+      this.ephemeral = isEphemeral;
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#foundingNodes}: 1 to 1,000. */
+    public Builder foundingNodes(int count) {
+      this.foundingNodes = Checks.between("ManagedOptions.foundingNodes", count, 1, 1_000);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#drainTimeout}: 100 ms to one day. */
+    public Builder drainTimeout(Duration time) {
+      this.drainTimeout =
+          Checks.between(
+              "ManagedOptions.drainTimeout", time, Duration.ofMillis(100), Duration.ofDays(1));
+      return this;
+    }
+
+    /** Adds a name to {@link ManagedOptions#requiredGroups}; see {@link Catalog#checkName}. */
+    public Builder requireGroup(String name) {
+      requiredGroups.add(Catalog.checkName("ManagedOptions.requireGroup", name));
       return this;
     }
 
@@ -359,6 +443,7 @@ public final class ManagedOptions {
       try {
         Builder copy = (Builder) clone();
         copy.groupTypes = new TreeMap<>(groupTypes);
+        copy.requiredGroups = new TreeSet<>(requiredGroups);
         copy.clientsMayCreate = new TreeMap<>(clientsMayCreate);
         return new ManagedOptions(copy);
       } catch (CloneNotSupportedException impossible) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,19 @@ public final class NodeOptions {
    * @param nodeId the id; ignored if {@link #self} is set
    */
   public NodeOptions withNodeId(int nodeId) {
+    return withNodeId(nodeId, () -> Builder.required("self", null));
+  }
+
+  /**
+   * Like {@link #withNodeId(int)}, for options that may lack an address.
+   *
+   * @param ownAddress called if neither {@link #self} nor {@link ManagedOptions#address} is set
+   */
+  public NodeOptions withNodeId(int nodeId, Supplier<Address> ownAddress) {
     if (values.self != null) {
       return this;
     }
-    Address address = managed().flatMap(ManagedOptions::address).orElseThrow();
+    Address address = managed().flatMap(ManagedOptions::address).orElseGet(ownAddress);
     return values.copy().self(new Member(nodeId, address.host(), address.port())).build();
   }
 

@@ -83,7 +83,9 @@ final class NodeOptionsCheck {
             + " and "
             + options.maxPendingBytes());
     Address address = managed.address().orElse(null);
-    Checks.that(self != null || address != null, "ManagedOptions.address is required");
+    Checks.that(
+        self != null || address != null || managed.ephemeral(),
+        "ManagedOptions.address is required");
     Checks.that(
         self == null || address == null || address.equals(Address.of(self)),
         "NodeOptions.self is "

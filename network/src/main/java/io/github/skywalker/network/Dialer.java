@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
@@ -41,12 +43,21 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   /** The largest frame that a node can be configured to send. */
   private static final int MAX_REPLY_BYTES = 256 << 20;
 
+  private static final int MAX_FAILED_NAMES = 256;
+
   private final Transport transport;
   private final Resolver resolver;
   private final @Nullable Tls tls;
   private final String clusterName;
   private final Timeouts timeouts;
   private final Set<SocketLine> lines = new LinkedHashSet<>();
+
+  /**
+   * The number of failed connections of a client to each name, so that it tries all addresses of
+   * the name in turn. Rule J6.
+   */
+  private final Cache<Address, Integer> failures =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_FAILED_NAMES).build();
 
   Dialer(
       Transport transport,
@@ -116,11 +127,12 @@ public final class Dialer implements ClientTransport, AutoCloseable {
   }
 
   private SocketLine dial(Address node, Hello hello, Listener listener) {
-    SocketLine line = new SocketLine(hello, listener);
+    SocketLine line = new SocketLine(node, hello, listener);
+    int turn = Objects.requireNonNullElse(failures.getIfPresent(node), 0);
     lines.add(line);
     executeUnlessClosed(
         transport.loop(),
-        () -> resolver.resolve(node.host(), node.port(), transport.loop(), line::connect));
+        () -> resolver.resolve(node.host(), node.port(), turn, transport.loop(), line::connect));
     return line;
   }
 
@@ -145,13 +157,15 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
   /** One connection. */
   private final class SocketLine implements Line {
+    private final Address node;
     private final Hello hello;
     private final Listener listener;
     private final Future<?> timeout;
     private @Nullable Channel channel;
     private boolean isOpen;
 
-    private SocketLine(Hello hello, Listener listener) {
+    private SocketLine(Address node, Hello hello, Listener listener) {
+      this.node = node;
       this.hello = hello;
       this.listener = listener;
       this.timeout =
@@ -224,6 +238,9 @@ public final class Dialer implements ClientTransport, AutoCloseable {
     public void close(String reason) {
       if (lines.remove(this)) {
         timeout.cancel(false);
+        if (hello.getClient() && !isOpen) {
+          failures.asMap().merge(node, 1, Integer::sum);
+        }
         if (channel != null && channel.isRegistered()) {
           var unused = channel.close();
         }

@@ -14,6 +14,7 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +144,11 @@ public final class FlowControl implements Network, Flow {
   @Override
   public Optional<String> failure(int node) {
     return network.failure(node);
+  }
+
+  @Override
+  public CompletableFuture<List<Address>> resolve(Address name) {
+    return network.resolve(name);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.NodeCard;
 import io.netty.channel.Channel;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -149,6 +150,11 @@ public final class NettyNetwork implements Network {
   public Optional<String> failure(int node) {
     Peer peer = peers.find(node);
     return peer == null ? Optional.empty() : Optional.ofNullable(peer.failure());
+  }
+
+  @Override
+  public CompletableFuture<List<Address>> resolve(Address name) {
+    return resolver.resolveAll(name);
   }
 
   @Override

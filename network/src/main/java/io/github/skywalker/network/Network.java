@@ -6,6 +6,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.NodeCard;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -107,6 +108,11 @@ public interface Network extends AutoCloseable {
    */
   default Optional<String> failure(int node) {
     return Optional.empty();
+  }
+
+  /** Finds the present addresses of a host name. A name without any stands for itself. */
+  default CompletableFuture<List<Address>> resolve(Address name) {
+    return CompletableFuture.completedFuture(List.of(name));
   }
 
   /**

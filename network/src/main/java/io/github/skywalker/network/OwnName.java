@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for the host name on which a node listens. In a container, it may exist only some time
- * after the start.
+ * Waits for the host name from which a node takes its address. In a container, it may exist only
+ * some time after the start.
  */
 final class OwnName {
 
@@ -18,6 +18,9 @@ final class OwnName {
   /** The number of attempts between two warnings: about a minute. */
   private static final int ATTEMPTS_PER_WARNING = 240;
 
+  /** The number of attempts before the first warning about an expected delay: ten seconds. */
+  private static final int QUIET_ATTEMPTS = 40;
+
   private OwnName() {}
 
   /**
@@ -27,16 +30,29 @@ final class OwnName {
    * @throws InterruptedIOException if the thread is interrupted meanwhile
    */
   static InetSocketAddress await(InetSocketAddress address) throws InterruptedIOException {
+    return await(address, "to listen on its port " + address.getPort(), 0);
+  }
+
+  /** Waits for a name that is expected to appear only some seconds after the start. */
+  static InetSocketAddress await(InetSocketAddress address, String purpose)
+      throws InterruptedIOException {
+    return await(address, purpose, ATTEMPTS_PER_WARNING - QUIET_ATTEMPTS);
+  }
+
+  private static InetSocketAddress await(InetSocketAddress address, String purpose, int first)
+      throws InterruptedIOException {
     String host = address.getHostString();
     InetSocketAddress found =
         address.isUnresolved() ? Resolver.lookUp(host, address.getPort()) : address;
-    for (int attempt = 0; found.isUnresolved(); attempt = (attempt + 1) % ATTEMPTS_PER_WARNING) {
+    for (int attempt = first;
+        found.isUnresolved();
+        attempt = (attempt + 1) % ATTEMPTS_PER_WARNING) {
       if (attempt == 0) {
         log.warn(
-            "Waiting until the host name \"{}\" resolves, to listen on its port {}. If the name is"
+            "Waiting until the host name \"{}\" resolves, {}. If the name is"
                 + " wrong, stop the process and correct it.",
             host,
-            address.getPort());
+            purpose);
       }
       try {
         Thread.sleep(PAUSE_MILLIS);

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.util.Clock;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -7,6 +8,9 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,6 +53,15 @@ final class Resolver implements AutoCloseable {
    * @param found receives the address, which is unresolved if the name does not exist
    */
   void resolve(String host, int port, Executor loop, Consumer<InetSocketAddress> found) {
+    resolve(host, port, 0, loop, found);
+  }
+
+  /**
+   * Resolves a host name to one of its addresses.
+   *
+   * @param turn selects the address
+   */
+  void resolve(String host, int port, int turn, Executor loop, Consumer<InetSocketAddress> found) {
     byte[] numbers = NetUtil.createByteArrayFromIpAddressString(host);
     if (numbers != null) {
       try {
@@ -64,7 +77,7 @@ final class Resolver implements AutoCloseable {
     try {
       threads.execute(
           () -> {
-            InetSocketAddress address = lookUp(host, port);
+            InetSocketAddress address = lookUp(host, port, turn);
             try {
               loop.execute(() -> found.accept(address));
             } catch (RejectedExecutionException closed) {
@@ -76,22 +89,62 @@ final class Resolver implements AutoCloseable {
     }
   }
 
+  /** See {@link Network#resolve}. The future is completed by a thread of this object. */
+  CompletableFuture<List<Address>> resolveAll(Address name) {
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            List<Address> all =
+                lookUpAll(name.host()).stream()
+                    .map(each -> new Address(NetUtil.toAddressString(each), name.port()))
+                    .toList();
+            return all.isEmpty() ? List.of(name) : all;
+          },
+          threads);
+    } catch (RejectedExecutionException closed) {
+      return CompletableFuture.completedFuture(List.of(name));
+    }
+  }
+
   /**
    * Resolves a host name on the calling thread; the result is unresolved if the name does not
    * exist.
+   */
+  static InetSocketAddress lookUp(String host, int port) {
+    return lookUp(host, port, 0);
+  }
+
+  private static InetSocketAddress lookUp(String host, int port, int turn) {
+    List<InetAddress> all = lookUpAll(host);
+    return all.isEmpty()
+        ? InetSocketAddress.createUnresolved(host, port)
+        : new InetSocketAddress(all.get(Math.floorMod(turn, all.size())), port);
+  }
+
+  /**
+   * Returns all addresses of a host name, on the calling thread; none if the name does not exist.
    *
    * <p>The JVM caches addresses for 30 seconds and failures for 10, and only JVM-wide settings
    * change that. Its cache distinguishes upper and lower case, but DNS and hosts files do not. So
    * this method uses another spelling every two seconds, and the given one only if that fails.
    */
-  static InetSocketAddress lookUp(String host, int port) {
+  static List<InetAddress> lookUpAll(String host) {
     boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(host) != null;
     String spelled =
         isNumeric ? host : spelling(host, Math.floorDiv(Clock.SYSTEM.nanos(), FRESH_NANOS));
+    List<InetAddress> found = lookUpAs(host, spelled);
+    return found.isEmpty() ? lookUpAs(host, host) : found;
+  }
+
+  private static List<InetAddress> lookUpAs(String host, String spelled) {
     try {
-      return new InetSocketAddress(named(host, InetAddress.getByName(spelled)), port);
+      List<InetAddress> all = new ArrayList<>();
+      for (InetAddress each : InetAddress.getAllByName(spelled)) {
+        all.add(named(host, each));
+      }
+      return all;
     } catch (UnknownHostException unknown) {
-      return new InetSocketAddress(host, port);
+      return List.of();
     }
   }
 

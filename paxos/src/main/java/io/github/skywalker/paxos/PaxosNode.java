@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import com.google.common.collect.Collections2;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Cluster;
@@ -10,6 +11,7 @@ import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -22,6 +24,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.OwnAddress;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.cluster.AddressWarnings;
 import io.github.skywalker.paxos.cluster.PeerAdmission;
@@ -56,6 +59,7 @@ import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -168,10 +172,23 @@ public final class PaxosNode implements Node {
         options.storage() == NodeOptions.Storage.MEMORY
             ? 0
             : NodeDirectory.storedNodeId(world.disk(), options.dataDirectory());
-    return options.withNodeId(
+    int id =
         stored != 0
             ? stored
-            : new SplittableRandom(world.seed()).nextInt(LEAST_RANDOM_ID, 10 * LEAST_RANDOM_ID));
+            : new SplittableRandom(world.seed()).nextInt(LEAST_RANDOM_ID, 10 * LEAST_RANDOM_ID);
+    try {
+      return options.withNodeId(id, () -> ownAddress(options.managed().orElseThrow()));
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    }
+  }
+
+  private static Address ownAddress(ManagedOptions options) {
+    try {
+      return OwnAddress.reaching(options.join().get(0));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private static List<Member> foundingMembers(NodeOptions options) {
@@ -509,6 +526,7 @@ public final class PaxosNode implements Node {
       instead.start();
       return false;
     }
+    shutdown.awaitDrain();
     boolean ended = shutdown.await(timeout.toNanos());
     MemoryAlarm alarm = memoryAlarm;
     if (alarm != null) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Waits for a condition in the time of the {@link TestBed}, which may be virtual. */
@@ -52,6 +53,13 @@ public final class Wait {
           "Waited " + limit.toSeconds() + " s in vain for " + what + ". Last seen: " + last);
     }
     return found.get();
+  }
+
+  /** Fails if a condition ceases to hold before the limit. */
+  public void throughout(BooleanSupplier condition) {
+    if (TestBed.current().poll(limit, interval, () -> !condition.getAsBoolean())) {
+      throw new AssertionError("Expected " + what + " for " + limit.toSeconds() + " s");
+    }
   }
 
   /** Waits until an assertion holds. */

@@ -37,6 +37,7 @@ record Setup(SkywalkerProperties properties) {
   boolean isAlone() {
     boolean isForCluster =
         properties.client()
+            || properties.ephemeral()
             || properties.address() != null
             || properties.dataDirectory() != null
             || !properties.mayFound();
@@ -56,14 +57,14 @@ record Setup(SkywalkerProperties properties) {
    * cluster of one node, also after {@code join} is set.
    */
   DataDirectory dataDirectory() throws IOException {
-    return isAlone()
+    return isAlone() || (properties.ephemeral() && properties.dataDirectory() == null)
         ? DataDirectory.temporary()
         : DataDirectory.at(
             Property.required(
                 "data-directory",
                 properties.dataDirectory(),
                 "A node needs a directory of its own that outlasts restarts. An instance without"
-                    + " one can set skywalker.client=true."));
+                    + " one can set skywalker.ephemeral=true or skywalker.client=true."));
   }
 
   NodeOptions node(Path data, Map<String, GroupType> types, List<SkywalkerCustomizer> customizers)
@@ -76,8 +77,12 @@ record Setup(SkywalkerProperties properties) {
       node.segmentBytes(SEGMENT_BYTES_ALONE);
     } else {
       String why = "A node needs the host and port at which the other nodes reach it.";
+      String address = properties.address();
       Property.set(
-          "address", Property.required("address", properties.address(), why), managed::address);
+          "address",
+          properties.ephemeral() ? address : Property.required("address", address, why),
+          managed::address);
+      managed.ephemeral(properties.ephemeral()).foundingNodes(replicas());
       Property.set("join", join(), all -> managed.join(all));
       Property.set("listen", properties.listen(), own -> node.listen(Property.localAddress(own)));
       Property.set("tls", tls(), node::tls);
@@ -89,6 +94,7 @@ record Setup(SkywalkerProperties properties) {
     managed.clientsMaySubscribe(properties.maxClients() > 0);
     managed.groupType(Coordination.TYPE, Coordination.groupType());
     types.forEach(managed::groupType);
+    managed.requireGroup(coordinationGroup());
     customizers.forEach(each -> each.node(node, managed));
     return node.managed(managed.build()).build();
   }
@@ -167,7 +173,9 @@ record Setup(SkywalkerProperties properties) {
       return 1;
     }
     Integer wanted = properties.replicas();
-    if (wanted == null) {
+    if (wanted == null && properties.ephemeral()) {
+      return DEFAULT_REPLICAS;
+    } else if (wanted == null) {
       int nodes = Property.parse("join", join(), all -> Address.parseAll(all)).size();
       return Math.min(DEFAULT_REPLICAS, nodes);
     }

@@ -15,10 +15,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param join the addresses of some nodes, the same on all instances. Without them, the instance
  *     runs alone, with a free port on the loopback address and a temporary directory. It then
- *     ignores {@code client}, {@code address}, {@code listen}, {@code dataDirectory}, {@code
- *     mayFound}, {@code replicas} and {@code tls}.
+ *     ignores {@code client}, {@code ephemeral}, {@code address}, {@code listen}, {@code
+ *     dataDirectory}, {@code mayFound}, {@code replicas} and {@code tls}.
  * @param client whether the instance is a client, and not a node. A client uses only {@code join},
  *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
+ * @param ephemeral whether the instance gets a new address and an empty disk at each start; see
+ *     {@link io.github.skywalker.api.ManagedOptions#ephemeral}. It then needs neither {@code
+ *     address} nor {@code dataDirectory}.
  * @param address the host and port at which others reach this node; required for a node
  * @param listen the local host and port, if they differ from the address
  * @param dataDirectory the directory of this node, which must outlast restarts; required for a node
@@ -28,7 +31,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxClients the number of clients that this node accepts. They may use all groups and their
  *     feeds.
  * @param replicas the number of replicas of the groups that the starter creates. Default: the
- *     number of addresses in {@code join}, but at most 3.
+ *     number of addresses in {@code join}, but at most 3; 3 for ephemeral instances, of which this
+ *     many found the cluster.
  * @param groups the groups that the nodes create, each with the name of its type's bean
  * @param coordination the elections, locks and map
  * @param tls the certificate of this instance. Default: no TLS.
@@ -38,6 +42,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record SkywalkerProperties(
     @Nullable List<String> join,
     boolean client,
+    boolean ephemeral,
     @Nullable String address,
     @Nullable String listen,
     @Nullable Path dataDirectory,

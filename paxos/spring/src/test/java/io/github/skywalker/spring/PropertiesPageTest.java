@@ -82,6 +82,7 @@ class PropertiesPageTest {
 
     Map.<String, Object>of(
             "client", properties.client(),
+            "ephemeral", managed.ephemeral(),
             "cluster-name", node.clusterName(),
             "zone", managed.zone(),
             "may-found", managed.mayFound(),

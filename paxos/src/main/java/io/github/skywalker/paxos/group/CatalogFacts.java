@@ -19,8 +19,8 @@ public interface CatalogFacts {
   }
 
   /**
-   * Returns whether the state of a node no longer counts for a group, because an operator or a new
-   * node has taken it away. Only an operator removes a member of a static group. Rule K7.
+   * Returns whether the state of a node no longer counts for a group, because its disk is gone or
+   * an operator has removed it. Only an operator removes a member of a static group. Rule K7.
    */
   default boolean hasLostState(int node, boolean isMember) {
     return !isMember;

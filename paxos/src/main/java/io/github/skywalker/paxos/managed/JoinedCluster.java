@@ -60,6 +60,17 @@ public final class JoinedCluster {
     card = of;
   }
 
+  /** Whether the node has joined an existing cluster, and has never taken over its replicas. */
+  boolean isNew() {
+    NodeCard present = card;
+    return present != null && present.getIsNew();
+  }
+
+  /** Stores that the node has taken over its replicas. Thread: as for {@link #join}. */
+  void tookOver() {
+    store(Objects.requireNonNull(card).toBuilder().clearIsNew().build());
+  }
+
   /** Returns the image that must replace the catalog before it is opened; null if there is none. */
   @Nullable ByteString replacement() {
     return replacement;
@@ -67,11 +78,15 @@ public final class JoinedCluster {
 
   /** Stores that the catalog was replaced. Thread: the one that writes the data directory. */
   void replaced() {
+    store(Objects.requireNonNull(card));
+    replacement = null;
+  }
+
+  private void store(NodeCard next) {
     try {
-      join(Objects.requireNonNull(card), Joining.LEAST_FORMAT);
+      join(next, Joining.LEAST_FORMAT);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    replacement = null;
   }
 }

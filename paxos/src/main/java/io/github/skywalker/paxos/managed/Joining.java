@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
  * join addresses at which no node of the cluster is connected, so that an empty node there joins
- * instead of founding another cluster. Rules J1 to J3, J7, J8.
+ * instead of founding another cluster. Rules J1 to J3, J7, J8, J10.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -73,6 +73,9 @@ final class Joining {
   /** A second call may reach a new process while the first one waits for a host that was down. */
   private static final int MAX_CALLS_TO_ONE_ADDRESS = 2;
 
+  /** The most ephemeral nodes that found the catalog. The others join it. */
+  private static final int MAX_EPHEMERAL_FOUNDERS = 3;
+
   private static final String AWAITS_ORDER =
       "it may only join an existing cluster ("
           + OptionNames.of("ManagedOptions.mayFound")
@@ -82,7 +85,8 @@ final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
 
   private final NodeResources resources;
-  private final List<Address> addresses;
+  private final JoinAddresses addresses;
+  private final boolean isEphemeral;
   private final PlacedNode self;
   private final JoinedCluster cluster;
   private final Network network;
@@ -92,7 +96,6 @@ final class Joining {
   private final Consumer<NodeCard> joined;
   private final long delayNanos;
   private final boolean mayFound;
-  private final long startedAt;
   private final FoundingOrder order;
 
   /** The node that has last answered at each address. */
@@ -100,6 +103,7 @@ final class Joining {
 
   private final Set<Address> warned = new HashSet<>();
   private final Multiset<Address> openCalls = HashMultiset.create();
+  private boolean isResolving;
   private boolean isAsking;
   private boolean isStoring;
   private volatile boolean isStopped;
@@ -131,7 +135,8 @@ final class Joining {
       Consumer<NodeCard> joined) {
     ManagedOptions options = resources.options().managed().orElseThrow();
     this.resources = resources;
-    this.addresses = options.join();
+    this.addresses = new JoinAddresses(resources, network);
+    this.isEphemeral = options.ephemeral();
     this.self =
         PlacedNode.newBuilder()
             .setMember(MessageCodec.write(resources.options().self()))
@@ -146,10 +151,9 @@ final class Joining {
     this.joined = joined;
     this.delayNanos = options.foundingDelay().toNanos();
     this.mayFound = options.mayFound();
-    this.startedAt = clock.nanos();
     this.order = new FoundingOrder(clock, delayNanos);
     this.reportedAt =
-        startedAt - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
+        clock.nanos() - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
   }
 
   PlacedNode self() {
@@ -210,11 +214,29 @@ final class Joining {
       card.addAllNodes(contacts());
     } else {
       String objection = objection();
-      card.setAwaitsOrder(objection == null && !mayFound)
-          .setObstacle(card.getAwaitsOrder() ? AWAITS_ORDER : Strings.nullToEmpty(objection))
+      String lacksOrder = whyOrderIsNeeded(addresses.count());
+      card.setAwaitsOrder(objection == null && lacksOrder != null)
+          .setObstacle(objection != null ? objection : Strings.nullToEmpty(lacksOrder))
+          .setJoinDigest(addresses.digest())
           .setOrdersFounding(order.isOwn());
     }
     return card.build();
+  }
+
+  /** Returns why a number of empty nodes do not found a cluster by themselves; null if they do. */
+  private @Nullable String whyOrderIsNeeded(int nodes) {
+    if (!mayFound) {
+      return AWAITS_ORDER;
+    }
+    return nodes >= addresses.neededFounders()
+        ? null
+        : "it has found "
+            + nodes
+            + " of the "
+            + addresses.neededFounders()
+            + " nodes that found a cluster ("
+            + OptionNames.of("ManagedOptions.foundingNodes")
+            + "). Start more of them";
   }
 
   /**
@@ -254,7 +276,7 @@ final class Joining {
       return "it knows of an existing cluster";
     } else if (hasMetOlder) {
       return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
-    } else if (clock.nanos() - startedAt < delayNanos) {
+    } else if (!addresses.areSteady()) {
       return "it still listens for calls of an existing cluster";
     }
     return unanswered;
@@ -322,15 +344,28 @@ final class Joining {
     } else if (!order.isOwn() && !isStoring) {
       order.fail(Status.UNAVAILABLE, waitsFor);
     }
-    if (cluster.card() == null && !isAsking) {
-      askAll();
-    } else if (cluster.card() != null) {
-      boolean lacksCatalog = lacksCatalog();
-      addresses.stream()
-          .filter(address -> lacksCatalog || !view.isUp(nodeAt.getOrDefault(address, 0)))
-          .forEach(this::invite);
+    if (!isResolving && (cluster.card() != null || !isAsking)) {
+      isResolving = true;
+      var unused = addresses.find().thenAccept(this::call);
     }
     loop.at(clock.nanos() + periodNanos(), this::call);
+  }
+
+  private void call(List<Address> present) {
+    isResolving = false;
+    if (isStopped) {
+      return;
+    }
+    if (cluster.card() == null) {
+      askAll(present);
+      return;
+    }
+    nodeAt.keySet().retainAll(present);
+    warned.retainAll(present);
+    boolean lacksCatalog = lacksCatalog();
+    present.stream()
+        .filter(address -> lacksCatalog || !view.isUp(nodeAt.getOrDefault(address, 0)))
+        .forEach(this::invite);
   }
 
   private void invite(Address address) {
@@ -360,7 +395,7 @@ final class Joining {
   }
 
   /** Asks all join addresses at once. A cluster is founded only from the answers of one round. */
-  private void askAll() {
+  private void askAll(List<Address> present) {
     isAsking = true;
     long began = clock.nanos();
     NodeCard own = card();
@@ -369,7 +404,7 @@ final class Joining {
     List<Address> silent = new ArrayList<>();
     List<Address> older = new ArrayList<>();
     CompletableFuture<?>[] visits =
-        addresses.stream()
+        present.stream()
             .map(
                 address ->
                     network
@@ -395,6 +430,9 @@ final class Joining {
                                         + ": "
                                         + CharMatcher.javaIsoControl()
                                             .removeFrom(card.getObstacle()));
+                              } else if (card.getClusterId().isEmpty()
+                                  && card.getJoinDigest() != own.getJoinDigest()) {
+                                obstacles.add(address + " has found other join addresses");
                               } else if (card.getClusterId().isEmpty()) {
                                 empty.put(card.getNode().getMember().getNode(), card);
                               } else {
@@ -419,6 +457,11 @@ final class Joining {
                   if (obstacles.isEmpty()
                       && empty.values().stream().allMatch(card -> card.getNode().getWitness())) {
                     obstacles.add("all of them are witnesses. Add the address of a full node");
+                  }
+                  if (obstacles.isEmpty()
+                      && !order.isInForce()
+                      && empty.size() < addresses.neededFounders()) {
+                    obstacles.add("several of them lead to one node");
                   }
                   unanswered =
                       silent.isEmpty()
@@ -464,6 +507,10 @@ final class Joining {
         NodeCard.newBuilder().setNode(self).setClusterId(id).setFormat(allowedFormat());
     founders.forEach(founder -> card.setFormat(Math.min(card.getFormat(), founder.getFormat())));
     List<PlacedNode> members = new ArrayList<>(founders.stream().map(NodeCard::getNode).toList());
+    if (isEphemeral) {
+      members.sort(Comparator.comparing(PlacedNode::getWitness));
+      members.subList(Math.min(members.size(), MAX_EPHEMERAL_FOUNDERS), members.size()).clear();
+    }
     List<PlacedNode> witnesses =
         new ArrayList<>(members.stream().filter(PlacedNode::getWitness).toList());
     while (witnesses.size() > WitnessBounds.most(members.size())) {
@@ -484,8 +531,12 @@ final class Joining {
         .execute(
             () -> {
               try {
+                boolean isFounder =
+                    card.getFoundersList().stream()
+                        .anyMatch(each -> each.getMember().getNode() == resources.nodeId());
                 cluster.join(
-                    card, Math.max(LEAST_FORMAT, Math.min(card.getFormat(), allowedFormat())));
+                    card.toBuilder().setIsNew(!isFounder).build(),
+                    Math.max(LEAST_FORMAT, Math.min(card.getFormat(), allowedFormat())));
                 log.info(
                     "Node {} has joined the cluster {}.",
                     resources.options().self(),

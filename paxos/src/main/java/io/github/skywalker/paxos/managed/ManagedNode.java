@@ -134,6 +134,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final FormerVotes votes;
   private final GroupEndings endings;
   private final Registration registration;
+  private final Arrival arrival;
+  private final SelfDrain drain;
+  private final RequiredGroups required;
   private final ReplicaRemoval removal;
   private final CatalogLoading loading;
   private final Tasks tasks;
@@ -211,7 +214,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.holds = new MessageHolds(view, tasks, access);
     MessageCalls betweenGroups = routers.messageCalls(DEFAULT_TIMEOUT);
     this.couriers = new Couriers(resources, view, access, holds, betweenGroups);
-    this.outages = new Outages(view, managed);
+    this.outages = new Outages(view, options);
     this.typeVersions = new TypeVersions(view, peers);
     this.planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
     this.preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
@@ -253,6 +256,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             access,
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
+    this.arrival = new Arrival(resources, cluster, view, tasks, access);
+    this.drain = new SelfDrain(resources, view);
+    this.required = new RequiredGroups(managed.requiredGroups(), view);
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {
@@ -281,6 +287,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
           joining.start();
           checkPeriodically();
         });
+  }
+
+  /** See {@link SelfDrain#begin}. */
+  public CompletableFuture<Void> drain() {
+    return drain.begin();
   }
 
   /** Begins no further steps. The future completes when that is so. */
@@ -382,13 +393,16 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       loading.loaded();
       connect();
       preferences.check(machine.changes(), catalog.view().newestKnown(), now);
-      boolean isRegistered = registration.check(now);
+      boolean isRegistered = registration.check(drain.departure(), now);
       if (phase == Phase.REPLAYING) {
         catchUp(catalog);
       }
       if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
         phase = Phase.STARTED;
         size.check(() -> view.catalog().nodes().count());
+      }
+      if (registration.isSettled()) {
+        arrival.check(now);
       }
       holds.check(catalog.view().leads(), now);
       couriers.check();
@@ -554,7 +568,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   @Override
   public @Nullable String obstacle() {
-    return isConverting ? null : whyNotStarted();
+    return isConverting
+        ? null
+        : Stream.of(drain.obstacle(), whyNotStarted(), arrival.obstacle(), required.obstacle())
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
   }
 
   private @Nullable String whyNotStarted() {

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.managed.moves.TypeVersions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.TypeMachines;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the row of this node in the catalog up to date: its address, its zone, the versions of its
- * machines, and whether its disk has room for further replicas. It passes each measurement of the
- * disk to {@link SizeReports}. Rule G14.
+ * machines, its departure, and whether its disk has room for further replicas. It passes each
+ * measurement of the disk to {@link SizeReports}. Rule G14.
  *
  * <p>Thread: management loop.
  */
@@ -32,6 +33,7 @@ final class Registration {
 
   private final NodeResources resources;
   private final PlacedNode self;
+  private final boolean isEphemeral;
   private final ClusterView view;
   private final Tasks tasks;
   private final CatalogAccess catalog;
@@ -53,6 +55,7 @@ final class Registration {
     this.versions = versions;
     this.resources = resources;
     this.self = self;
+    this.isEphemeral = resources.options().managed().orElseThrow().ephemeral();
     this.view = view;
     this.tasks = tasks;
     this.catalog = catalog;
@@ -60,14 +63,21 @@ final class Registration {
   }
 
   /** Makes the next step. Returns whether the catalog knows this node. */
-  boolean check(long now) {
+  boolean check(CatalogNode.Departure departure, long now) {
     measure(now);
     CatalogNode row = view.catalog().node(view.self());
     if (row == null || !isCurrent(row)) {
       tasks.run(
           Tasks.REGISTER,
           "Registering this node in the catalog",
-          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(self)));
+          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(wanted())));
+    } else if (row.getDeparture() != departure && view.hasFormat6()) {
+      CatalogPlan.Builder plan = CatalogPlan.newBuilder();
+      plan.addDeparturesBuilder().setMember(self.getMember()).setDeparture(departure);
+      tasks.run(
+          Tasks.REGISTER,
+          "Reporting to the catalog whether this node stays",
+          () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
     } else if (row.getLacksSpace() != lacksSpace && view.hasFormat4()) {
       CatalogNode.Builder space =
           CatalogNode.newBuilder().setMember(self.getMember()).setLacksSpace(lacksSpace);
@@ -95,8 +105,19 @@ final class Registration {
         () -> catalog.submit(CatalogCommand.newBuilder().setMachines(machines)));
   }
 
+  private PlacedNode wanted() {
+    return self.toBuilder().setEphemeral(isEphemeral && view.hasFormat6()).build();
+  }
+
+  /** Whether the catalog describes this process, and gives it replicas unless it is drained. */
+  boolean isSettled() {
+    CatalogNode row = view.catalog().node(view.self());
+    return row != null && isCurrent(row) && row.getDeparture() == CatalogNode.Departure.STAYS;
+  }
+
   private boolean isCurrent(CatalogNode row) {
     return row.getMember().equals(self.getMember())
+        && row.getEphemeral() == wanted().getEphemeral()
         && row.getZone().equals(self.getZone())
         && (row.getState() == CatalogNode.State.ACTIVE
             || row.getState() == CatalogNode.State.DRAINING);
@@ -137,8 +158,14 @@ final class Registration {
     }
   }
 
-  /** Returns why this node gets no further replicas; null if it does. Thread: any. */
+  /**
+   * Returns why this node gets no further replicas, or keeps them; null if neither. Thread: any.
+   */
   @Nullable String warning() {
+    if (isEphemeral && !view.hasFormat6() && view.catalog().node(view.self()) != null) {
+      return "this ephemeral node cannot move its replicas away when it closes, because that needs"
+          + " format 6. Upgrade all nodes, and finalize the upgrade";
+    }
     return lacksSpace
         ? "this node takes no further replicas, because its disk has no room for the log beyond"
             + " NodeOptions.diskReserveBytes"

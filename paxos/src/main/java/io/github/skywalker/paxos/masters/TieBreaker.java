@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.masters;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.group.GroupView;
@@ -91,7 +93,8 @@ public final class TieBreaker {
     int side = masterOf(anchor);
     consider(
         anchor,
-        Comparator.<Integer>comparingLong(node -> -(long) priorities.getOrDefault(node, 0))
+        Comparator.<Integer>comparingInt(unable()::count)
+            .thenComparingLong(node -> -(long) priorities.getOrDefault(node, 0))
             .thenComparing(node -> node != side),
         priorities.keySet(),
         now);
@@ -113,6 +116,18 @@ public final class TieBreaker {
           byMaster.keySet(),
           side);
     }
+  }
+
+  /** Counts for each node the groups that it could not lead. The other side would keep these. */
+  private Multiset<Integer> unable() {
+    Multiset<Integer> unable = HashMultiset.create();
+    for (ReadOnlyGroup group : groups) {
+      if (!group.isNew() || group.deletedUpTo() > 0) { // The members open a new group in turn.
+        List<Integer> able = working.apply(group);
+        group.roles().full().stream().filter(node -> !able.contains(node)).forEach(unable::add);
+      }
+    }
+    return unable;
   }
 
   private @Nullable ReadOnlyGroup anchor() {

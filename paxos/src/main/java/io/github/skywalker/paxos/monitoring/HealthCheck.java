@@ -6,7 +6,6 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
@@ -107,6 +106,7 @@ public final class HealthCheck {
   private volatile boolean hasBeenFit;
 
   private final int self;
+  private final boolean isManaged;
   private final Collection<ReadOnlyGroup> groups;
   private final Grants grants;
   private final PeerGroups peers;
@@ -133,6 +133,7 @@ public final class HealthCheck {
       Supplier<List<Health.Problem>> otherWarnings,
       Network network) {
     this.self = resources.nodeId();
+    this.isManaged = resources.options().managed().isPresent();
     this.groups = groups;
     this.grants = grants;
     this.peers = peers;
@@ -207,17 +208,11 @@ public final class HealthCheck {
   /**
    * Whether a command has just failed, and the peers may not have reported their failures yet.
    * Without this delay, all members would be unfit at once. A node that has never been fit gets no
-   * delay, because its release may be the cause. Nor does a command of the replayed log.
+   * delay, because its release may be the cause.
    */
   private boolean awaitsPeers(ReadOnlyGroup group) {
     LifeView life = group.life();
-    MachineFailure failure = life.failure();
-    boolean isNewCommand =
-        life.hasStarted() && failure != null && failure.instance() > life.replayUpTo();
-    return hasBeenFit
-        && isNewCommand
-        && life.isWaiting()
-        && clock.nanos() - life.failedAt() < REPORT_NANOS;
+    return hasBeenFit && life.isWaiting() && clock.nanos() - life.failedAt() < REPORT_NANOS;
   }
 
   /**
@@ -285,7 +280,9 @@ public final class HealthCheck {
 
   private @Nullable Finding ofNode() {
     Managed layer = managed;
-    if (layer == null) {
+    if (layer == null && isManaged) {
+      return new Finding(Kind.REFUSES, "this node is starting");
+    } else if (layer == null) {
       return grants.isWitness(self) && groups.isEmpty()
           ? new Finding(Kind.REFUSES, NO_GROUPS)
           : null;
@@ -346,7 +343,8 @@ public final class HealthCheck {
     long now = clock.nanos();
     for (ReadOnlyGroup group : groups) {
       Finding finding = find(group, now);
-      if (finding == null || (!isStrict && isExcused(group, finding))) {
+      if (finding == null
+          || (!isStrict && (isExcused(group, finding) || isStarting(group, finding)))) {
         continue;
       }
       boolean mayBeBroken =

@@ -175,7 +175,7 @@ public final class PeerGroups {
   }
 
   /** Returns whether a peer lacks a group, and has failed to open some of its managed groups. */
-  boolean cannotOpen(int node, int group) {
+  public boolean cannotOpen(int node, int group) {
     Peer peer = peers.get(node);
     return peer != null && peer.cannotOpen && lacks(node, group);
   }

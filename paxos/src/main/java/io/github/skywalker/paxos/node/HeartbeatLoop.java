@@ -137,6 +137,17 @@ final class HeartbeatLoop {
     loop.execute(() -> stopped = true);
   }
 
+  /** Stops after a last heartbeat, which tells the peers that this node is closing. Rule G24. */
+  void stopInOrder() {
+    loop.execute(
+        () -> {
+          if (!stopped) {
+            heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
+          }
+          stopped = true;
+        });
+  }
+
   /**
    * Tells the peers with the next heartbeat that a group has made progress, or that this node has
    * begun or ceased to vote in it. Thread: any.

@@ -231,7 +231,7 @@ public final class NodeGroups {
     return unlessLate(endCalls.get(), late)
         .thenCompose(nothing -> unlessLate(resources.loops().opened(), late)) // No group follows.
         .thenCompose(nothing -> unlessLate(balancer.close(resources.loops().ofHeartbeats()), late))
-        .thenRun(heartbeatLoop::stop)
+        .thenRun(heartbeatLoop::stopInOrder)
         .thenRun(space::close)
         .thenCompose(nothing -> unlessLate(stopAll(), late))
         .thenCompose(nothing -> resources.loops().stepped()); // If stopAll() has not ended in time.

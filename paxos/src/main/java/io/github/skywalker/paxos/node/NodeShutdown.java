@@ -75,6 +75,7 @@ public final class NodeShutdown {
    * any.
    *
    * <ol>
+   *   <li>An ephemeral node moves its replicas away.
    *   <li>The groups are handed over, and stop.
    *   <li>The log is closed.
    *   <li>The results pass through the loops that run code of the application.
@@ -85,6 +86,26 @@ public final class NodeShutdown {
    * @return completes after the last step; the threads still run, and the data directory is locked
    */
   public CompletableFuture<Void> begin() {
+    CompletableFuture<Void> drained = drain();
+    // The next steps call code of the application, which the management loop must not.
+    return drained.isDone()
+        ? closeStages()
+        : drained.thenComposeAsync(nothing -> closeStages(), loops.callbacks());
+  }
+
+  private CompletableFuture<Void> drain() {
+    return managed == null ? CompletableFuture.completedFuture(null) : managed.drain();
+  }
+
+  /** Waits for the first step of {@link #begin}. Must not be called by a thread of the node. */
+  public void awaitDrain() {
+    long limit = resources.options().managed().map(own -> own.drainTimeout().toNanos()).orElse(0L);
+    if (!nodeGroups.registry.isClosed()) {
+      var unused = loops.awaitUninterruptibly(drain(), limit + REST_NANOS);
+    }
+  }
+
+  private CompletableFuture<Void> closeStages() {
     feeds.close("the node was closed");
     CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
     // This comes first, so that a step which meets the closed registry is not logged as a failure.
@@ -118,8 +139,8 @@ public final class NodeShutdown {
   }
 
   /**
-   * Closes the node, and waits for the end. Must not be called by a thread of the node. Can be
-   * repeated after an exception.
+   * Closes the node without a drain, and waits for the end. Must not be called by a thread of the
+   * node. Can be repeated after an exception.
    *
    * @param timeoutNanos the longest time to wait for application code; the wait also ends when that
    *     code has called {@code System.exit}
@@ -130,7 +151,7 @@ public final class NodeShutdown {
       return !late.isDone();
     }
     long end = resources.clock().nanos() + timeoutNanos;
-    var unused = begin();
+    var unused = closeStages();
     boolean inTime = isStoppedBefore(end);
     if (!inTime) {
       goOnWithoutApplication();

@@ -110,6 +110,7 @@ public final class CatalogCommands {
             .setMember(node.getMember())
             .setZone(node.getZone())
             .setWitness(node.getWitness())
+            .setEphemeral(node.getEphemeral())
             .addAllTypes(before == null ? List.of() : before.getTypesList())
             .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
             .build());
@@ -195,7 +196,7 @@ public final class CatalogCommands {
     List<Placement.Site> sites =
         state
             .nodes()
-            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .filter(Placement.Site::stays)
             .map(node -> Placement.Site.of(node, !down.contains(node.getMember().getNode()), false))
             .toList();
     if (sites.size() < asked.getReplicas()) {
@@ -470,6 +471,12 @@ public final class CatalogCommands {
           && group.getVersion() == move.getVersion()
           && !state.isPaused()) {
         state.put(group.toBuilder().setMove(move).build());
+      }
+    }
+    for (CatalogNode told : plan.getDeparturesList()) {
+      CatalogNode node = state.node(told.getMember().getNode());
+      if (node != null) {
+        state.put(node.toBuilder().setDeparture(told.getDeparture()).build());
       }
     }
     for (int id : plan.getRemovedNodesList()) {

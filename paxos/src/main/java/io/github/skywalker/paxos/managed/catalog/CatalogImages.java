@@ -225,7 +225,9 @@ public final class CatalogImages {
     List<Placement.Site> sites = new ArrayList<>();
     for (CatalogNode node : former.getNodesList()) {
       if (remaining.contains(node.getMember().getNode())) {
-        sites.add(Placement.Site.of(node, node.getState() == CatalogNode.State.ACTIVE, false));
+        CatalogNode staying = node.toBuilder().clearDeparture().build();
+        state.put(staying);
+        sites.add(Placement.Site.of(staying, node.getState() == CatalogNode.State.ACTIVE, false));
       } else if (node.getState() != CatalogNode.State.REMOVED) {
         state.put(node.toBuilder().setState(CatalogNode.State.LOST).build());
       }

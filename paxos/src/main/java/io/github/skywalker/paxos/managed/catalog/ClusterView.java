@@ -148,6 +148,16 @@ public final class ClusterView {
     return directory.finalizedFormat() >= 5;
   }
 
+  /** Like {@link #hasFormat4}. */
+  public boolean hasFormat6() {
+    return directory.finalizedFormat() >= 6;
+  }
+
+  /** Whether the last heartbeat of a node has told that it closes. */
+  public boolean hasClosed(int node) {
+    return peers.isClosing(node);
+  }
+
   /** Returns the last instance of the catalog that this node has executed. */
   public long catalogUpTo() {
     Group own = local(Catalog.GROUP);
@@ -215,6 +225,11 @@ public final class ClusterView {
     return own != null
         ? own.life().view().hasEnded()
         : hosted != null && hosted.participation() == Participation.ENDED;
+  }
+
+  /** Whether a running node has reported that its replica has ended, or cannot be opened. */
+  public boolean hasFailed(int node, int group) {
+    return isUp(node) && (hasEnded(node, group) || peers.cannotOpen(node, group));
   }
 
   /** Whether a majority of the members of a group votes. */

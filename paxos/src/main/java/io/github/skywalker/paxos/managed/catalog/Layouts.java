@@ -60,7 +60,7 @@ public final class Layouts {
     int id = node.getMember().getNode();
     Layout.State state =
         switch (node.getState()) {
-          case ACTIVE -> Layout.State.ACTIVE;
+          case ACTIVE -> Placement.Site.stays(node) ? Layout.State.ACTIVE : Layout.State.DRAINING;
           case DRAINING -> Layout.State.DRAINING;
           case LOST, REMOVED, UNRECOGNIZED -> Layout.State.LOST;
         };
@@ -114,7 +114,7 @@ public final class Layouts {
     CatalogState state = view.catalog();
     List<Integer> usable =
         view.runningNodes()
-            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .filter(Placement.Site::stays)
             .map(node -> node.getMember().getNode())
             .toList();
     Set<Integer> staying = Set.copyOf(usable);

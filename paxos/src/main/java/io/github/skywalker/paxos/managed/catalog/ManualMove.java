@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.placement.DiskLoad;
+import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
@@ -118,7 +119,7 @@ public final class ManualMove {
 
   private @Nullable String obstacleOfTarget() {
     CatalogNode target = Objects.requireNonNull(state.node(to));
-    if (target.getState() != CatalogNode.State.ACTIVE) {
+    if (!Placement.Site.stays(target)) {
       return "node " + to + " is drained or lost. Choose another node";
     }
     if (group.getFailedList().contains(to)) {

@@ -31,6 +31,7 @@ public final class Tasks {
   public static final int LIST = -3;
   static final int SIZES = -4;
   public static final int HOLDS = -5;
+  public static final int ARRIVAL = -6;
 
   /** Is longer than the time in which a command to the catalog fails. */
   private static final Duration SLOW = Duration.ofSeconds(30);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.moves;
 
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
@@ -17,6 +18,7 @@ import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -165,6 +167,8 @@ public final class Planner {
             .map(Placement.Site::id)
             .collect(Collectors.toSet()));
     pins.update(groups, now).stream().limit(MAX_MOVES).forEach(plan::addUnpinned);
+    outages.departures(sites, now).forEach(plan::addDepartures);
+    Map<Integer, Placement.Site> siteOf = Maps.uniqueIndex(sites, Placement.Site::id);
     failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
     for (CatalogGroup group : groups) {
       isIncomplete |=
@@ -174,6 +178,7 @@ public final class Planner {
           && (state.isPaused()
               || timeouts.isOverdue(group.getMove())
               || hasLostTarget(group, targets)
+              || comesTooLate(group, siteOf)
               || versions.isTooOld(group.getMove().getTo(), group)
               || !view.allows(group, group.getMove())
               || !view.hasMajority(group))) {
@@ -204,6 +209,13 @@ public final class Planner {
       isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
     }
     return plan.build();
+  }
+
+  /** Whether the copy of a move keeps its group from shrinking in time. Rule G25. */
+  private static boolean comesTooLate(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    return group.getMove().getTo() != 0
+        && Placement.mustShrink(
+            group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
   }
 
   private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {

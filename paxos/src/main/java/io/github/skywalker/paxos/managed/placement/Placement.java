@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.placement;
 
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.peers.StateCondition;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where replicas belong: in different zones first, then as {@link Balance} finds best. A
- * pure function of the nodes and the groups. Rules G4, G13, G17, N6, W6, W7.
+ * pure function of the nodes and the groups. Rules G4, G13, G17, G25, N6, W6, W7.
  */
 public final class Placement implements Balance.Moves {
 
@@ -31,7 +32,7 @@ public final class Placement implements Balance.Moves {
    *
    * @param isLeaving whether its replicas must move to other nodes
    * @param successor the node that should get them; 0 for any
-   * @param isActive whether it is neither drained nor lost, even if it has been down for long
+   * @param isActive whether it {@linkplain #stays stays}, even if it has been down for long
    * @param hasSpace whether its disk takes further replicas
    * @param disk its last report; null if there is none
    */
@@ -44,7 +45,32 @@ public final class Placement implements Balance.Moves {
       boolean isActive,
       boolean hasSpace,
       @Nullable DiskUse disk,
-      boolean isWitness) {
+      boolean isWitness,
+      CatalogNode.Departure departure) {
+
+    /** Creates a node that has announced no departure. */
+    public Site(
+        int id,
+        String zone,
+        boolean isUp,
+        boolean isLeaving,
+        int successor,
+        boolean isActive,
+        boolean hasSpace,
+        @Nullable DiskUse disk,
+        boolean isWitness) {
+      this(
+          id,
+          zone,
+          isUp,
+          isLeaving,
+          successor,
+          isActive,
+          hasSpace,
+          disk,
+          isWitness,
+          CatalogNode.Departure.STAYS);
+    }
 
     /** Creates a full node with a working disk, which leaves only if it is drained or lost. */
     Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
@@ -58,14 +84,32 @@ public final class Placement implements Balance.Moves {
           isUp,
           isLeaving,
           node.getSuccessor(),
-          node.getState() == CatalogNode.State.ACTIVE,
+          stays(node),
           !node.getLacksSpace(),
           DiskLoad.reportOf(node),
-          node.getWitness());
+          node.getWitness(),
+          node.getDeparture());
+    }
+
+    /** Whether a node is neither drained, lost nor retired, and does not drain itself. */
+    public static boolean stays(CatalogNode node) {
+      return node.getState() == CatalogNode.State.ACTIVE
+          && (node.getDeparture() == CatalogNode.Departure.STAYS
+              || node.getDeparture() == CatalogNode.Departure.STOPPED);
+    }
+
+    /** Whether the node is closing, and its disk ends with it. Rule G25. */
+    boolean drainsItself() {
+      return departure == CatalogNode.Departure.LEAVING || isOverdue();
+    }
+
+    boolean isOverdue() {
+      return departure == CatalogNode.Departure.OVERDUE;
     }
 
     public Site withoutSpace() {
-      return new Site(id, zone, isUp, isLeaving, successor, isActive, false, disk, isWitness);
+      return new Site(
+          id, zone, isUp, isLeaving, successor, isActive, false, disk, isWitness, departure);
     }
 
     /** Returns a value that is equal for all reports of the disk. */
@@ -79,7 +123,8 @@ public final class Placement implements Balance.Moves {
           isActive,
           hasSpace,
           disk == null ? null : DiskUse.getDefaultInstance(),
-          isWitness);
+          isWitness,
+          departure);
     }
 
     public boolean takesReplicas() {
@@ -154,6 +199,18 @@ public final class Placement implements Balance.Moves {
     return group.getId() == Catalog.GROUP
         ? CatalogSize.wanted(group.getMembersCount(), active)
         : group.getReplicas();
+  }
+
+  /**
+   * Whether a group must shrink at once, because it would otherwise lose its majority with members
+   * whose time is nearly over. Rule G25.
+   */
+  public static boolean mustShrink(List<Site> members) {
+    if (members.stream().noneMatch(Site::isOverdue)) {
+      return false;
+    }
+    List<Site> staying = members.stream().filter(site -> site.isUp && !site.isLeaving).toList();
+    return 2 * staying.size() <= members.size() && !staying.stream().allMatch(Site::isWitness);
   }
 
   /**
@@ -267,6 +324,10 @@ public final class Placement implements Balance.Moves {
 
   /** Plans the move that a group needs for its own sake. Returns whether it needs one. */
   private boolean repair(Spread spread, int wanted) {
+    if (mustShrink(Lists.transform(spread.members, member -> member.site))) {
+      removeLeaving(spread);
+      return true;
+    }
     if (spread.members.size() > wanted) {
       if (spread.isCatalog()) {
         shrinkCatalog(spread, wanted);
@@ -294,6 +355,8 @@ public final class Placement implements Balance.Moves {
       growCatalog(spread, wanted, target);
     } else if (target != null) {
       move(spread, null, target);
+    } else if (spread.members.stream().anyMatch(member -> member.site.drainsItself())) {
+      removeLeaving(spread);
     } else {
       var unused = moveWitness(spread);
     }
@@ -314,6 +377,16 @@ public final class Placement implements Balance.Moves {
 
   private static Stream<Spot> mostDispensableFirst(Spread spread) {
     return spread.members.stream().sorted(dispensable(spread).reversed());
+  }
+
+  /** Removes a leaving member without a replacement, if a full member stays. Rule G25. */
+  private void removeLeaving(Spread spread) {
+    if (spread.members.stream().anyMatch(each -> !spread.leaves(each) && !each.site.isWitness)) {
+      mostDispensableFirst(spread)
+          .filter(member -> spread.leaves(member) && spread.allows(List.of(member), List.of()))
+          .findFirst()
+          .ifPresent(member -> move(spread, member, null));
+    }
   }
 
   /** If no member may go, one that leaves is replaced first. */
@@ -418,7 +491,12 @@ public final class Placement implements Balance.Moves {
 
   private void shrinkCatalog(Spread spread, int wanted) {
     if (spread.members.stream()
-        .anyMatch(member -> !member.site.isActive && member.site.isUp && member.held > 0)) {
+        .anyMatch(
+            member ->
+                !member.site.isActive
+                    && member.site.isUp
+                    && member.held > 0
+                    && !member.site.drainsItself())) {
       return; // The drain may never end, and the node then stays in the cluster.
     }
     if (spread.members.size() - wanted == 1 || spread.members.size() % 2 == 0) {

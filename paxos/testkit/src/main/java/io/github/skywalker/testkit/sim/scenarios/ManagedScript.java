@@ -66,7 +66,13 @@ final class ManagedScript {
   /** The hosts that start without a type of groups. */
   List<Host> witnesses = List.of();
 
+  /** The master priorities of the next processes; 0 by default. */
+  final Map<Host, Integer> priorities = new HashMap<>();
+
   boolean mayFound = true;
+
+  /** Changes the options of the next processes. */
+  Consumer<ManagedOptions.Builder> moreOptions = options -> {};
 
   /** Runs after each execution on any replica. */
   Runnable onExecution = () -> {};
@@ -96,6 +102,7 @@ final class ManagedScript {
             .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
             .pinTime(Duration.ofNanos(PIN_LEASES * script.swarm.leaseNanos))
             .mayFound(mayFound);
+    moreOptions.accept(options);
     if (witnesses.contains(host)) {
       return options.build();
     }

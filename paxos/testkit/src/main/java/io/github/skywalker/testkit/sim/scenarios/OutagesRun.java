@@ -49,7 +49,12 @@ final class OutagesRun {
 
   void play() {
     List<Runnable> all =
-        List.of(this::longOutage, this::sitesAreCut, this::commandThrows, this::linkIsSlow);
+        List.of(
+            this::longOutage,
+            this::sitesAreCut,
+            this::commandThrows,
+            this::linkIsSlow,
+            this::preferredSiteReturns);
     cluster.play(List.of(this::found, all.get((int) (script.swarm.seed.number() % all.size()))));
   }
 
@@ -127,6 +132,30 @@ final class OutagesRun {
     cluster.settle();
     script.crash(kept);
     groups.forEach(group -> cluster.write(other, group));
+  }
+
+  /** The returning site reaches only the witness, which has deleted values of one group. */
+  private void preferredSiteReturns() {
+    int busy = create();
+    create();
+    groups.add(Catalog.GROUP);
+    script.crash(other);
+    cluster.await("a site that leads all groups", () -> led(kept) == groups.size());
+    for (int i = 0; i < 2 * WITNESS_LOG_BYTES / VALUE_BYTES; i++) {
+      writeLarge(busy);
+    }
+    cluster.part(List.of(kept), List.of(other));
+    cluster.priorities.put(other, 5);
+    other.start();
+    for (int lease = 0; lease < 15; lease++) {
+      cluster.pass(1);
+      cluster.require(
+          led(kept) == groups.size() && isReady(kept),
+          "one site keeps the groups",
+          "%s",
+          script.healths());
+    }
+    cluster.heal();
   }
 
   private void sitesAreCut() {

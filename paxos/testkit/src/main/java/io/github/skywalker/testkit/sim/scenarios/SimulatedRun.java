@@ -266,6 +266,7 @@ public final class SimulatedRun {
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
       case BUGS -> new BugsRun(script, scripted).play();
+      case ORCHESTRATORS -> new OrchestratorRun(script, scripted).play();
       case REBUILDS -> new RebuildsRun(script, scripted).play();
       case PROMISES -> new PromisesRun(script, scripted).play();
       case OUTAGES -> new OutagesRun(script, scripted).play();
@@ -412,6 +413,7 @@ public final class SimulatedRun {
       if (scripted.witnesses.contains(process.host())) {
         node.witness(true).segmentBytes(1 << 20).maxLogBytes(OutagesRun.WITNESS_LOG_BYTES);
       }
+      node.masterPriority(scripted.priorities.getOrDefault(process.host(), 0));
       return node.managed(scripted.options(process.host(), this::limit)).build();
     }
     if (senders != null) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.network.FrameStream;
 import io.github.skywalker.proto.Envelope;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The simulated network between the nodes. It knows which processes can be reached and delivers
@@ -32,6 +34,7 @@ public final class Fabric {
   private final List<SimConnection> connections = new ArrayList<>();
   private final Judge judge;
   private final Map<String, String> admittedDataIds = new HashMap<>();
+  private final Map<Address, Supplier<List<Address>>> names = new HashMap<>();
   private final RepeatedAnswers repeatedAnswers = new RepeatedAnswers();
   private final AdmittedStarts starts;
   private final Exclusions exclusions;
@@ -60,6 +63,16 @@ public final class Fabric {
     this.starts = new AdmittedStarts(judge);
     this.exclusions = new Exclusions(judge, figures);
     this.idleGroups = new IdleGroups(scheduler, conditions);
+  }
+
+  /** Lets a name stand for the addresses that a supplier returns at each look-up. */
+  public void publish(Address name, Supplier<List<Address>> addresses) {
+    names.put(name, addresses);
+  }
+
+  List<Address> addressesOf(Address name) {
+    List<Address> found = names.getOrDefault(name, List::of).get();
+    return found.isEmpty() ? List.of(name) : found;
   }
 
   public Scheduler scheduler() {

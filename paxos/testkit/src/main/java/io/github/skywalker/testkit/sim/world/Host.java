@@ -427,7 +427,7 @@ public final class Host {
   }
 
   /** Replaces the disk by an empty one, with which a managed node gets a new id. */
-  void renewDisk() {
+  public void renewDisk() {
     kill();
     disk = newDisk(new CrashDisk(0));
     disk.onWrite(onWrite);

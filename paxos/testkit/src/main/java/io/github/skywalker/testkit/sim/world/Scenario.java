@@ -115,6 +115,12 @@ public enum Scenario {
   /** Any subset of the machines has a bug, and an operator acts meanwhile; see {@code BugsRun}. */
   BUGS,
 
+  /**
+   * An orchestrator that knows only readiness renews and scales the nodes; see {@code
+   * OrchestratorRun}.
+   */
+  ORCHESTRATORS,
+
   /** Groups with feeds and messages come, go and halt; see {@code PromisesRun}. */
   PROMISES,
 
@@ -181,6 +187,7 @@ public enum Scenario {
   /** Whether a {@code ManagedScript} runs the cluster. */
   public boolean hasManagedScript() {
     return this == CATALOGS
+        || this == ORCHESTRATORS
         || this == REPAIRS
         || this == SIZES
         || this == ZONES
@@ -202,6 +209,7 @@ public enum Scenario {
   /** Whether the periods and sizes are the defaults of the library, because the run measures. */
   boolean hasDefaults() {
     return this == OUTAGES
+        || this == ORCHESTRATORS
         || this == LINKS
         || this == SITES
         || this == COORDINATION
@@ -523,6 +531,8 @@ public enum Scenario {
               .part("distance", 0.8, 1)
               .part("segments", 0.6, 0.7)
               .part("disk", 0, 0.4);
+      case ORCHESTRATORS ->
+          withDefaults().always(Fault.CHANGES).part("spares", 1, 1).part("segments", 0.3, 0.5);
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
       case OUTAGES -> withDefaults().part("segments", 1, 1);
       case SITES ->
@@ -686,6 +696,7 @@ public enum Scenario {
               "results on the disk",
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
+      case ORCHESTRATORS -> List.of("faults in a rollout", "rows that outlast a rollout");
       case PROMISES, OUTAGES -> List.of("steps of managed scripts");
       case COORDINATION ->
           List.of(

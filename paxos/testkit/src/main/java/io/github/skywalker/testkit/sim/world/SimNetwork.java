@@ -248,6 +248,11 @@ public final class SimNetwork implements Network {
   }
 
   @Override
+  public CompletableFuture<List<Address>> resolve(Address name) {
+    return CompletableFuture.completedFuture(fabric.addressesOf(name));
+  }
+
+  @Override
   public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
     return new SimVisit(fabric, this, Host.withPort(address.port()), own).begin();
   }

@@ -1,0 +1,189 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.placement.FailedMembers;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a new node unready until the groups that lack a member have got one. Otherwise a rollout
+ * would stop a further member of them. Rule J9.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+final class Arrival {
+  /** The time in which a new node hears of all running nodes and their replicas. */
+  private static final int SETTLING_LEASES = 2;
+
+  /** The catalog need not have more members for a rollout to continue. */
+  private static final int CATALOG_MEMBERS = 3;
+
+  private enum Phase {
+    /** The copy of the catalog may be old. */
+    CATCHING_UP,
+    WAITING,
+    COMPLETE
+  }
+
+  private final JoinedCluster cluster;
+  private final ClusterView view;
+  private final Tasks tasks;
+  private final CatalogAccess catalog;
+  private final Executor background;
+  private final boolean isEphemeral;
+  private final long settlingNanos;
+
+  /** The groups that lacked a member at the last pass. Each check looks only at the first ones. */
+  private final Deque<Integer> lacking = new ArrayDeque<>();
+
+  private volatile Phase phase = Phase.CATCHING_UP;
+  private volatile String reason = "this node is new, and reads the catalog";
+  private long waitingSince;
+
+  Arrival(
+      NodeResources resources,
+      JoinedCluster cluster,
+      ClusterView view,
+      Tasks tasks,
+      CatalogAccess catalog) {
+    this.cluster = cluster;
+    this.view = view;
+    this.tasks = tasks;
+    this.catalog = catalog;
+    this.background = resources.loops().background();
+    this.isEphemeral = resources.options().managed().orElseThrow().ephemeral();
+    this.settlingNanos = SETTLING_LEASES * resources.options().lease().toNanos();
+  }
+
+  /** An ephemeral node is new at each start, because it has given up its replicas. */
+  private boolean isPending() {
+    return phase != Phase.COMPLETE && (isEphemeral || cluster.isNew());
+  }
+
+  /** Returns why the node is not ready; null if it has taken over. Thread: any. */
+  @Nullable String obstacle() {
+    return isPending() ? reason : null;
+  }
+
+  /** Makes the next step. The catalog must describe this process. */
+  void check(long now) {
+    if (isPending() && phase == Phase.CATCHING_UP) {
+      tasks.poll(
+          Tasks.ARRIVAL,
+          "Reading the catalog",
+          () -> catalog.catchUp().thenApply(applied -> true),
+          () -> {
+            phase = Phase.WAITING;
+            waitingSince = now;
+          });
+    } else if (isPending()) {
+      awaitGroups(now);
+    } else if (cluster.isNew()) {
+      tasks.run(
+          Tasks.ARRIVAL,
+          "Storing that this node has taken over its replicas",
+          () -> CompletableFuture.runAsync(cluster::tookOver, background));
+    }
+  }
+
+  private void awaitGroups(long now) {
+    while (!lacking.isEmpty() && !isAwaited(view.catalog().group(lacking.element()), now)) {
+      lacking.remove();
+    }
+    if (lacking.isEmpty()) {
+      view.catalog().groups().stream()
+          .filter(row -> isAwaited(row, now))
+          .forEach(row -> lacking.add(row.getId()));
+    }
+    if (lacking.isEmpty()) {
+      phase = Phase.COMPLETE;
+      return;
+    }
+    reason =
+        "this node is new, and groups such as "
+            + lacking.element()
+            + " still lack a member. "
+            + (view.catalog().isPaused()
+                ? "Moves are paused; run \"skywalker resume-moves\""
+                : "\"skywalker moves\" shows the copies, and \"skywalker status\" their obstacles");
+  }
+
+  private boolean isAwaited(@Nullable CatalogGroup row, long now) {
+    if (row == null) {
+      return false;
+    }
+    boolean isIncomplete =
+        row.getMembersList().contains(view.self()) ? hasMissedItsEntry(row) : lacksMember(row);
+    return isIncomplete && (now - waitingSince < settlingNanos || !isBroken(row));
+  }
+
+  /** A new member votes only when it has executed the change that adds it. */
+  private boolean hasMissedItsEntry(CatalogGroup row) {
+    Group own = view.local(row.getId());
+    return own != null && own.view().membership().version() < row.getVersion();
+  }
+
+  private boolean lacksMember(CatalogGroup row) {
+    CatalogNode self = view.catalog().node(view.self());
+    if (self == null || !Placement.Site.stays(self)) {
+      return false;
+    }
+    if (self.getWitness()) { // It can take only the place of another witness.
+      return row.getMove().getTo() == view.self()
+          || view.rolesOf(row).witnesses().stream().anyMatch(node -> isGone(node, row));
+    }
+    return row.getMembersCount() < wanted(row)
+        || row.getMembersList().stream().anyMatch(node -> isGone(node, row));
+  }
+
+  private long wanted(CatalogGroup row) {
+    return row.getId() == Catalog.GROUP
+        ? Math.min(
+            CATALOG_MEMBERS,
+            view.runningNodes()
+                .filter(node -> Placement.Site.stays(node) && !node.getWitness())
+                .count())
+        : row.getReplicas();
+  }
+
+  /** A member that is only down may return with its replica, and a drained one keeps running. */
+  private boolean isGone(int id, CatalogGroup row) {
+    CatalogNode node = view.catalog().node(id);
+    if (node == null) {
+      return true;
+    }
+    return view.isUp(id)
+        ? node.getEphemeral() && !Placement.Site.stays(node)
+        : node.getEphemeral() || !Placement.Site.stays(node) || row.getMove().getFrom() == id;
+  }
+
+  private boolean mayReturn(int node, CatalogGroup row) {
+    return !isGone(node, row) && !view.hasFailed(node, row.getId());
+  }
+
+  /** Whether a group needs a repair by an operator, which must not keep the node out of service. */
+  private boolean isBroken(CatalogGroup row) {
+    List<Copy> copies = view.copies(row);
+    long mayVote =
+        copies.stream().filter(copy -> copy.votes() || mayReturn(copy.node(), row)).count();
+    boolean hasStopped =
+        copies.stream().anyMatch(Copy::isImpaired)
+            && copies.stream()
+                .noneMatch(copy -> copy.isIntact() || copy.condition() == StateCondition.DISPUTED);
+    return 2 * mayVote <= copies.size() || hasStopped || FailedMembers.isGivenUp(row);
+  }
+}

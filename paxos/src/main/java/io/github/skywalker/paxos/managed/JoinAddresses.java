@@ -1,0 +1,98 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.hash.Hashing;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The addresses at which a node looks for its cluster. An ephemeral node resolves the names in its
+ * options at each attempt. Rule J10.
+ *
+ * <p>Thread: management loop for {@link #find}, and any for the other methods.
+ */
+final class JoinAddresses {
+  private record Found(List<Address> addresses, long digest, long since) {}
+
+  private final ManagedOptions options;
+  private final Network network;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Address own;
+  private volatile Found found;
+
+  JoinAddresses(NodeResources resources, Network network) {
+    this.options = resources.options().managed().orElseThrow();
+    this.network = network;
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.own = Address.of(resources.options().self());
+    this.found = new Found(options.join(), 0, clock.nanos());
+  }
+
+  /** Returns the present addresses. The future is completed by the management loop. */
+  CompletableFuture<List<Address>> find() {
+    if (!options.ephemeral()) {
+      return CompletableFuture.completedFuture(options.join());
+    }
+    List<CompletableFuture<List<Address>>> names =
+        options.join().stream().map(network::resolve).toList();
+    return CompletableFuture.allOf(names.toArray(CompletableFuture<?>[]::new))
+        .thenApplyAsync(
+            resolved ->
+                note(
+                    names.stream()
+                        .flatMap(name -> inOwnFamily(name.join()).stream())
+                        .distinct()
+                        .sorted(Comparator.comparing(Address::toString))
+                        .toList()),
+            loop);
+  }
+
+  /** A name may have an IPv4 and an IPv6 address for each node, which listens on one of them. */
+  private List<Address> inOwnFamily(List<Address> all) {
+    List<Address> alike = all.stream().filter(each -> isIpv6(each) == isIpv6(own)).toList();
+    return alike.isEmpty() ? all : alike;
+  }
+
+  private static boolean isIpv6(Address address) {
+    return address.host().indexOf(':') >= 0;
+  }
+
+  private List<Address> note(List<Address> addresses) {
+    long digest =
+        Hashing.farmHashFingerprint64()
+            .hashString(addresses.toString(), StandardCharsets.UTF_8)
+            .asLong();
+    if (digest != found.digest) {
+      found = new Found(addresses, digest, clock.nanos());
+    }
+    return addresses;
+  }
+
+  /** Identifies the last addresses; 0 unless the node is ephemeral. */
+  long digest() {
+    return found.digest;
+  }
+
+  /** Whether the addresses have been the same for the founding delay. */
+  boolean areSteady() {
+    return clock.nanos() - found.since >= options.foundingDelay().toNanos();
+  }
+
+  int count() {
+    return found.addresses.size();
+  }
+
+  /** Returns the least number of nodes that found a cluster without an operator. */
+  int neededFounders() {
+    return options.ephemeral() ? options.foundingNodes() : 1;
+  }
+}

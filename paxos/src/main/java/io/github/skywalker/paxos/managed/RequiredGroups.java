@@ -1,0 +1,31 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.proto.CatalogGroup;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/** See {@link io.github.skywalker.api.ManagedOptions#requiredGroups}. Thread: any. */
+record RequiredGroups(Collection<String> names, ClusterView view) {
+
+  /** Returns why the node is not ready; null if all groups exist and have a majority. */
+  @Nullable String obstacle() {
+    for (String name : names) {
+      CatalogGroup row = view.catalog().group(name);
+      if (row == null) {
+        return "the required group \"" + name + "\" is not created yet";
+      }
+      if (!view.hasMajority(row)) {
+        return "the required group \""
+            + name
+            + "\" has no majority, because its members "
+            + row.getMembersList().stream()
+                .filter(node -> !view.replica(node, row.getId()).isVoting())
+                .toList()
+            + " do not vote. Start them. If they are lost for good, run \"skywalker"
+            + " recover-group\"";
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,106 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CatalogNode.Departure;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.OptionNames;
+import io.github.skywalker.util.RunLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first step of the close of an ephemeral node: it waits until the cluster has taken its
+ * replicas. Rule G25.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+final class SelfDrain {
+  private static final long LOOK_NANOS = 20_000_000;
+  private static final long REPORT_NANOS = 5_000_000_000L;
+
+  private static final Logger log = LoggerFactory.getLogger(SelfDrain.class);
+
+  private final ManagedOptions options;
+  private final ClusterView view;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final AtomicBoolean hasBegun = new AtomicBoolean();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private Departure departure = Departure.STAYS;
+
+  SelfDrain(NodeResources resources, ClusterView view) {
+    this.options = resources.options().managed().orElseThrow();
+    this.view = view;
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+  }
+
+  /** Completes within the drain timeout; at once unless the node is ephemeral. Thread: any. */
+  CompletableFuture<Void> begin() {
+    if (!options.ephemeral() || !view.hasFormat6()) {
+      ended.complete(null);
+    } else if (hasBegun.compareAndSet(false, true)) {
+      long now = clock.nanos();
+      loop.execute(() -> look(now, now));
+    }
+    return ended;
+  }
+
+  /** Returns the departure that the catalog must note for this node. */
+  Departure departure() {
+    return departure;
+  }
+
+  /** Returns why the node is not ready; null before its drain. Thread: any. */
+  @Nullable String obstacle() {
+    return hasBegun.get() ? "this node is closing, and moves its replicas away" : null;
+  }
+
+  private void look(long began, long reportAt) {
+    long now = clock.nanos();
+    long timeout = options.drainTimeout().toNanos();
+    departure = 3 * (now - began) < 2 * timeout ? Departure.LEAVING : Departure.OVERDUE;
+    CatalogState state = view.catalog();
+    CatalogNode row = state.node(view.self());
+    int left = state.replicasOn(view.self());
+    if (row == null || (left == 0 && !Placement.Site.stays(row))) {
+      ended.complete(null);
+    } else if (state.nodes().noneMatch(this::mayTakeOver)) {
+      log.info("No other node stays, so the replicas of this node end with its disk.");
+      ended.complete(null);
+    } else if (now - began >= timeout || state.isPaused()) {
+      log.warn(
+          "This node closes with {} replicas, because {}. Their groups lack a member until it is"
+              + " replaced, and a group with no other member is lost.",
+          left,
+          state.isPaused()
+              ? "moves are paused"
+              : "they have not moved within "
+                  + OptionNames.of("ManagedOptions.drainTimeout")
+                  + ". \"skywalker status\" on another node shows the cause");
+      ended.complete(null);
+    } else {
+      boolean reports = now - reportAt >= 0;
+      if (reports) {
+        log.info("This node moves its {} replicas away before it closes.", left);
+      }
+      loop.at(now + LOOK_NANOS, () -> look(began, reports ? now + REPORT_NANOS : reportAt));
+    }
+  }
+
+  private boolean mayTakeOver(CatalogNode node) {
+    int id = node.getMember().getNode();
+    return id != view.self()
+        && Placement.Site.stays(node)
+        && !node.getWitness()
+        && !view.hasClosed(id);
+  }
+}

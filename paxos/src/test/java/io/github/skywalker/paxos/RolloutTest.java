@@ -1,0 +1,229 @@
+package io.github.skywalker.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Readiness and orderly stops, as an orchestrator uses them. Rules G24, G25, J9, J10. */
+@VirtualTime
+final class RolloutTest {
+  @TempDir Path directory;
+
+  private ManagedCluster cluster;
+
+  @BeforeEach
+  void create() throws IOException {
+    cluster = new ManagedCluster(directory, 6);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private int createGroup(String name, int replicas) {
+    int group = cluster.catalog(0).createGroup(name, ManagedCluster.TYPE, replicas).join();
+    assertEquals(Status.OK, cluster.node(0).propose(group, TestCluster.bytes("a")).join().status());
+    cluster.awaitSettled(0, layout -> layout.group(name).isPresent());
+    return group;
+  }
+
+  private String read(int place, int group) {
+    return ManagedCluster.text(
+        cluster.node(place).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join());
+  }
+
+  private static void awaitReason(Node node, String part) {
+    Wait.seconds(30).until(() -> node.health().toString(), all -> all.contains(part));
+    assertFalse(node.health().isReady());
+  }
+
+  private static int catalogMembers(Layout layout) {
+    return layout.group("").orElseThrow().replicas().size();
+  }
+
+  @Test
+  void anEmptyNodeIsUnreadyUntilItHasTheReplicasOfItsPredecessorAlsoAfterARestart()
+      throws IOException {
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    cluster.catalog(0).pauseMoves().join();
+    cluster.loseDisk(2);
+    awaitReason(cluster.start(2), "resume-moves");
+    cluster.stop(2);
+    Node empty = cluster.start(2);
+    CompletableFuture<Void> ready = empty.ready();
+    awaitReason(empty, "resume-moves");
+    assertFalse(ready.isDone());
+
+    cluster.catalog(0).resumeMoves().join();
+    ready.join();
+    assertTrue(empty.health().isReady());
+    assertTrue(empty.membership(group).contains(cluster.id(2)));
+    assertTrue(empty.membership(Catalog.GROUP).contains(cluster.id(2)));
+  }
+
+  @Test
+  void aGroupThatIsLostWithThePredecessorKeepsNoNodeUnready() throws IOException {
+    cluster.startFirst(3);
+    createGroup("single", 1);
+    Layout layout = cluster.catalog(0).layout();
+    int place = cluster.placeOf(layout.group("single").orElseThrow().replicas().get(0).nodeId());
+    cluster.loseDisk(place);
+    Node empty = cluster.start(place);
+    Wait.seconds(30).until(() -> empty.health().isReady());
+  }
+
+  @Test
+  void aRestartedNodeIsNeverReadyBeforeItHasCaughtUp() throws IOException {
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    cluster.stop(2);
+    long last = cluster.node(0).propose(group, TestCluster.bytes("b")).join().instance();
+    HookedWorld world = cluster.worlds.computeIfAbsent(2, place -> new HookedWorld());
+    world.drops = (Envelope message) -> message.getGroup() == group;
+    Node node = cluster.start(2);
+    Wait.seconds(5).throughout(() -> !node.health().isReady());
+
+    world.drops = message -> false;
+    Wait.seconds(30).until(() -> node.health().isReady());
+    assertTrue(node.report(group).appliedUpTo() >= last);
+  }
+
+  @Test
+  void aNodeWhoseReleaseThrowsInTheReplayIsNeverReady() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory.resolve("lab"))) {
+      lab.write("bad", 1);
+      lab.write("x", 3);
+      lab.awaitCounts(4, 4, 4);
+      lab.throwing.add(0);
+      lab.restart(0);
+      Node node = lab.cluster.node(0);
+      Wait.seconds(10).throughout(() -> !node.health().isReady());
+      assertEquals(GroupReport.State.WAITING, lab.report(0).state());
+    }
+  }
+
+  @Test
+  void aNodeWithoutAReplicaIsUnreadyWhileARequiredGroupHasNoMajority() throws IOException {
+    cluster.startFirst(3);
+    int group = createGroup("needed", 3);
+    cluster.catalog(0).pauseMoves().join();
+    cluster.managedOptions = managed -> managed.requireGroup("needed");
+    Node fourth = cluster.start(3);
+    fourth.ready().join();
+    assertFalse(fourth.groups().contains(group));
+
+    cluster.stop(0);
+    cluster.stop(1);
+    awaitReason(fourth, "recover-group");
+    awaitReason(fourth, "recover-catalog");
+    cluster.start(1);
+    Wait.seconds(30).until(() -> fourth.health().isReady());
+  }
+
+  @Test
+  void theCatalogShrinksAfterOrderlyStopsAlsoIfTheOthersRestartMeanwhile() throws IOException {
+    cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofSeconds(20));
+    cluster.startFirst(5);
+    cluster.awaitSettled(0, layout -> catalogMembers(layout) == 5);
+    cluster.stop(4);
+    cluster.stop(3);
+    Wait.seconds(3).throughout(() -> cluster.node(0).health().isReady());
+    for (int place = 0; place < 3; place++) {
+      cluster.stop(place);
+      cluster.start(place).ready().join();
+    }
+    cluster.awaitSettled(0, layout -> catalogMembers(layout) == 3 && layout.nodes().size() == 3);
+
+    cluster.start(3);
+    cluster.start(4);
+    cluster.awaitSettled(0, layout -> catalogMembers(layout) == 5);
+  }
+
+  @Test
+  void theCatalogOfThreeNodesKeepsOneThatHasStopped() throws IOException {
+    cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofSeconds(2));
+    cluster.startFirst(3);
+    cluster.stop(2);
+    Wait.seconds(10).throughout(() -> catalogMembers(cluster.catalog(0).layout()) == 3);
+  }
+
+  @Test
+  void anEphemeralNodeThatRestartsWithItsDiskGetsItsReplicasAgain() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    cluster.stop(2);
+    assertEquals(2, cluster.node(0).membership(group).members().size());
+
+    cluster.start(2).ready().join();
+    assertEquals(3, cluster.node(2).membership(group).members().size());
+  }
+
+  @Test
+  void aGroupShrinksIfItsCopiesWouldEndAfterTheDrainsOfItsMajority() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    List<Node> leaving = List.of(cluster.node(1), cluster.node(2));
+    HookedWorld slow = cluster.worlds.computeIfAbsent(3, place -> new HookedWorld());
+    slow.drops = (Envelope message) -> message.getGroup() == group;
+    cluster.start(3).ready().join();
+
+    TestBed.current().closeTogether(leaving);
+    assertEquals(1, cluster.node(0).membership(group).members().size());
+    assertEquals("a", read(0, group));
+  }
+
+  @Test
+  void theLastStateStaysUntilTheDrainTimeoutEnds() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.startFirst(3);
+    int group = createGroup("single", 1);
+    int owner = cluster.catalog(0).layout().group("single").orElseThrow().master();
+    int place = cluster.placeOf(owner);
+    for (int other = 0; other < 3; other++) {
+      if (other != place) {
+        HookedWorld deaf = cluster.worlds.computeIfAbsent(other, none -> new HookedWorld());
+        deaf.drops = (Envelope message) -> message.getGroup() == group;
+        cluster.stop(other);
+        cluster.start(other).ready().join();
+      }
+    }
+    cluster.stop(place);
+
+    cluster.start(place).ready().join();
+    assertEquals("a", read(place, group));
+  }
+
+  @Test
+  void tooFewEphemeralNodesFoundAClusterOnlyByAnOrder() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true).foundingNodes(4);
+    for (int place = 0; place < 3; place++) {
+      cluster.start(place);
+    }
+    awaitReason(cluster.node(0), "it has found 3 of the 4 nodes");
+
+    cluster.catalog(1).foundCluster().join();
+    cluster.node(0).ready().join();
+  }
+}
