@@ -157,6 +157,23 @@ public interface Catalog {
   Layout layout();
 
   /**
+   * Like {@link #layout}, but may leave out each group that has its replicas, all voting on active
+   * nodes, and no move. Use it for monitoring: its cost does not grow with the number of such
+   * groups. It always contains the catalog.
+   */
+  default Layout overview() {
+    return layout();
+  }
+
+  /** Returns the name of a group, as this node knows it; empty if it knows no such group. */
+  default Optional<String> nameOf(int group) {
+    return layout().groups().stream()
+        .filter(each -> each.id() == group)
+        .map(Layout.Group::name)
+        .findAny();
+  }
+
+  /**
    * A group in which no majority of the members votes, as its running members and those of the
    * catalog see it. Also a group whose running full replicas lack values that a witness has
    * deleted, and that only a member which is down has.

@@ -499,8 +499,12 @@ public final class Applier {
   }
 
   /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
-  public void trimEvents(long keptBytes) {
-    loop.execute(() -> feed().trimTo(keptBytes));
+  public void trimEvents(long keptBytes, Runnable then) {
+    loop.execute(
+        () -> {
+          feed().trimTo(keptBytes);
+          then.run();
+        });
   }
 
   /** Returns the connection between the present machines and the feed. Thread: any. */

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos;
 
-import com.google.common.collect.Collections2;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.CloseableMachine;
@@ -36,7 +35,6 @@ import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
-import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
 import io.github.skywalker.paxos.node.GroupRegistry;
@@ -46,6 +44,7 @@ import io.github.skywalker.paxos.node.NodeAccess;
 import io.github.skywalker.paxos.node.NodeGroups;
 import io.github.skywalker.paxos.node.NodePeers;
 import io.github.skywalker.paxos.node.NodeShutdown;
+import io.github.skywalker.paxos.node.OpenGroups;
 import io.github.skywalker.paxos.runtime.GuardedControl;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.Mailbox;
@@ -61,9 +60,7 @@ import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -74,7 +71,6 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -205,11 +201,11 @@ public final class PaxosNode implements Node {
         options.self(),
         Version.CURRENT,
         options.dataDirectory());
-    Map<Integer, Group> open = new ConcurrentHashMap<>();
     this.resources = new NodeResources(options, world, probe);
+    OpenGroups open = new OpenGroups(resources.changes());
     NodePeers connected = null;
     try {
-      connected = new NodePeers(resources, open.values());
+      connected = new NodePeers(resources, open);
       this.nodeGroups = new NodeGroups(resources, connected, open, probe);
     } catch (IOException | RuntimeException | Error failed) {
       if (connected != null) {
@@ -226,21 +222,21 @@ public final class PaxosNode implements Node {
     this.feeds =
         managed != null ? managed.feeds() : StaticFeeds.of(resources, groups::getUnlessClosed);
     this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, feeds, local::end);
-    Collection<ReadOnlyGroup> readOnly = Collections2.transform(open.values(), Group::readOnly);
+
     this.control =
         new RemoteControl(
             this,
             local,
             new NodeReporter(
                 options.self(),
-                readOnly,
+                open.readOnly(),
                 nodeGroups.monitors.health,
                 this::statistics,
                 options.storage() == NodeOptions.Storage.MEMORY ? null : options.dataDirectory(),
                 groups::isClosed,
                 world.clock()),
             nodeGroups.monitors.replicas,
-            () -> peers.directory.nodesOf(readOnly),
+            peers.directory::nodes,
             peers,
             nodeGroups.balancer,
             resources);

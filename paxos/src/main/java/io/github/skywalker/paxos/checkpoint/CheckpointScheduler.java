@@ -69,6 +69,7 @@ public final class CheckpointScheduler {
   private final Clock clock;
   private final Executor callbacks;
   private final NodeObserver observer;
+  private final Runnable progressed;
   private final SplittableRandom random;
 
   /** Whether all machines of the group support checkpoints. */
@@ -154,6 +155,7 @@ public final class CheckpointScheduler {
     this.measureAt = clock.nanos();
     this.callbacks = context.callbacks();
     this.observer = context.observer();
+    this.progressed = context.progressed();
     this.random = new SplittableRandom(seed);
     this.possible = applier.hasCheckpoints();
     this.share = drawShare();
@@ -374,6 +376,7 @@ public final class CheckpointScheduler {
     bytes = 0;
     countsFrom = image.instance();
     share = drawShare();
+    progressed.run();
     if (kept.newest() >= image.instance() && !mayReplace(image.instance())) {
       succeeded(waiting, image.instance());
       return;
@@ -538,6 +541,7 @@ public final class CheckpointScheduler {
     space.checkpointEnded();
     hasTried = true;
     spaceNeeded = false;
+    progressed.run();
     List<Runnable> waiting = whenEnded;
     whenEnded = new ArrayList<>();
     waiting.forEach(Runnable::run);

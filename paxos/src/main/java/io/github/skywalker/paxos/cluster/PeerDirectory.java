@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.cluster;
 
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
@@ -7,6 +10,9 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.controllers.Tally;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
@@ -14,6 +20,7 @@ import io.github.skywalker.proto.Envelope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +28,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +57,28 @@ public final class PeerDirectory {
   /** The time of the next question about a group, and the pause before it. */
   private record Question(long at, long pauseNanos) {}
 
+  /**
+   * The nodes of one group.
+   *
+   * @param members those of the executed membership, and of a newer one that was reported
+   * @param others the ids of the nodes that were heard of, or host the group, and do not vote
+   */
+  private record Known(List<Member> members, Set<Integer> others) {}
+
+  /** The nodes of all groups. */
+  private static final class KnownNodes implements Tally.Sums<Known> {
+    final Multiset<Member> members = LinkedHashMultiset.create();
+    final Multiset<Integer> others = TreeMultiset.create();
+    boolean hasChanged;
+
+    @Override
+    public void count(int group, Known share, int sign) {
+      share.members.forEach(member -> members.setCount(member, members.count(member) + sign));
+      share.others.forEach(node -> others.setCount(node, others.count(node) + sign));
+      hasChanged = true;
+    }
+  }
+
   private final Member self;
   private final Network network;
   private final long firstPauseNanos;
@@ -59,11 +88,13 @@ public final class PeerDirectory {
   /** The newest membership that was reported for each group, by group id. */
   private final Map<Integer, Membership> newest = new ConcurrentHashMap<>();
 
-  /** Whether a group may have lost its last connected member since the last check. */
-  private final AtomicBoolean changed = new AtomicBoolean();
+  private final Map<Integer, ? extends GroupMembers> groups;
+  private final WorkList lost;
 
-  /** Whether the known members of a group may have changed since the network was told of them. */
-  private final AtomicBoolean membersChanged = new AtomicBoolean();
+  /** Guarded by {@link #sums}. */
+  private final Tally<Known> known;
+
+  private final KnownNodes sums = new KnownNodes();
 
   /** The questions about groups without a connected member, by group id. */
   private Map<Integer, Question> questions = Map.of();
@@ -74,7 +105,20 @@ public final class PeerDirectory {
    * @param firstPauseNanos the pause before a question is repeated for the first time; each further
    *     pause is doubled, up to {@code longestPauseNanos}
    */
-  public PeerDirectory(Member self, Network network, long firstPauseNanos, long longestPauseNanos) {
+  public PeerDirectory(
+      Member self,
+      Network network,
+      long firstPauseNanos,
+      long longestPauseNanos,
+      ChangedGroups changes,
+      Map<Integer, ? extends GroupMembers> groups) {
+    this.groups = groups;
+    this.known = changes.subscribe("known nodes").tally(this::knownIn, sums);
+    this.lost =
+        changes
+            .subscribe("lost groups")
+            .dependingOn(() -> Set.copyOf(connected.keySet()))
+            .list(this::isLost);
     this.self = self;
     this.network = network;
     this.firstPauseNanos = firstPauseNanos;
@@ -84,25 +128,16 @@ public final class PeerDirectory {
   /** Called when a node was connected. */
   public void connected(Member node) {
     connected.put(node.nodeId(), node);
-    changed.set(true);
   }
 
   /** Called when a node is no longer connected. */
   public void disconnected(int node) {
     connected.remove(node);
-    changed.set(true);
-  }
-
-  /** Called when a group was opened, or the membership of a group has changed. */
-  public void groupsChanged() {
-    membersChanged.set(true);
-    changed.set(true);
   }
 
   /** Called when a group was removed from this node. */
   public void forget(int group) {
     newest.remove(group);
-    membersChanged.set(true);
   }
 
   /* Addresses. */
@@ -116,17 +151,34 @@ public final class PeerDirectory {
     founders.forEach(member -> network.know(member, AddressSource.FOUNDING));
   }
 
+  private @Nullable Known knownIn(int id) {
+    GroupMembers group = groups.get(id);
+    if (group == null) {
+      return null;
+    }
+    Membership executed = group.membership();
+    List<Member> members = new ArrayList<>(executed.members());
+    Membership heard = newest.get(id);
+    // A node that joins has executed no membership, and may have heard of the founding one.
+    if (heard != null && heard.version() >= executed.version()) {
+      members.addAll(heard.members());
+    }
+    Set<Integer> others = new HashSet<>(group.heardOf());
+    others.add(self.nodeId());
+    others.removeIf(newest(group)::contains);
+    return new Known(List.copyOf(members), Set.copyOf(others));
+  }
+
   /** Tells the network which nodes are members now. */
-  private void tellMembers(Collection<? extends GroupMembers> groups) {
-    Set<Member> members = new LinkedHashSet<>();
-    for (GroupMembers group : groups) {
-      Membership executed = group.membership();
-      members.addAll(executed.members());
-      Membership heard = newest.get(group.id());
-      // A node that joins has executed no membership, and may have heard of the founding one.
-      if (heard != null && heard.version() >= executed.version()) {
-        members.addAll(heard.members());
+  private void tellMembers() {
+    Set<Member> members;
+    synchronized (sums) {
+      known.update();
+      if (!sums.hasChanged) {
+        return;
       }
+      sums.hasChanged = false;
+      members = new LinkedHashSet<>(sums.members.elementSet());
     }
     network.setMembers(members);
   }
@@ -141,6 +193,21 @@ public final class PeerDirectory {
   /** Returns the connected nodes, including those that take part in no group. */
   public List<Member> connectedNodes() {
     return List.copyOf(connected.values());
+  }
+
+  /** Returns the members and followers of all groups. */
+  public SortedSet<Member> nodes() {
+    synchronized (sums) {
+      known.update();
+      SortedSet<Member> nodes = new TreeSet<>(sums.members.elementSet());
+      for (int node : sums.others.elementSet()) {
+        Member follower = node == self.nodeId() ? self : connected.get(node);
+        if (follower != null) {
+          nodes.add(follower);
+        }
+      }
+      return nodes;
+    }
   }
 
   /** Returns the members and followers of some groups. */
@@ -179,31 +246,22 @@ public final class PeerDirectory {
 
   /**
    * Asks for the newest memberships of all groups without a connected member, and tells the network
-   * which nodes are members. Checks the groups only after a change, or while such groups exist,
-   * since a node can have thousands of groups. Thread: heartbeat loop.
+   * which nodes are members. Thread: heartbeat loop.
    */
-  public void askForLost(Collection<? extends GroupMembers> groups, long now) {
-    if (membersChanged.getAndSet(false)) {
-      tellMembers(groups);
-    }
-    if (!changed.getAndSet(false) && questions.isEmpty()) {
-      return;
-    }
+  public void askForLost(long now) {
+    tellMembers();
     Map<Integer, Question> open = new HashMap<>();
     int asked = 0;
-    for (GroupMembers group : groups) {
-      if (!isLost(group)) { // Rule M7.
-        continue;
-      }
-      Question before = questions.get(group.id());
+    for (int group : lost.nextRound()) { // Rule M7.
+      Question before = questions.get(group);
       if (asked < MAX_ASKED && (before == null || before.at - now <= 0)) {
         long pause =
             before == null ? firstPauseNanos : Math.min(2 * before.pauseNanos, longestPauseNanos);
-        open.put(group.id(), new Question(now + pause, pause));
-        ask(group.id());
+        open.put(group, new Question(now + pause, pause));
+        ask(group);
         asked++;
       } else if (before != null) {
-        open.put(group.id(), before);
+        open.put(group, before);
       }
     }
     questions = open;
@@ -222,6 +280,11 @@ public final class PeerDirectory {
       }
     }
     return true;
+  }
+
+  private boolean isLost(int id) {
+    GroupMembers group = groups.get(id);
+    return group != null && isLost(group);
   }
 
   private void ask(int group) {
@@ -273,7 +336,8 @@ public final class PeerDirectory {
     boolean isNewer = told.version() > before.version() || before.members().isEmpty();
     if (isNewer && !told.members().isEmpty() && !told.equals(newest.get(group.id()))) {
       newest.put(group.id(), told);
-      membersChanged.set(true);
+      known.changed(group.id());
+      lost.changed(group.id());
       told.members().forEach(network::know);
       log.info(
           "Group {}: no known member is connected. Node {} reports version {} of the membership:"

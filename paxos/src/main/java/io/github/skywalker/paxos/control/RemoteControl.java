@@ -208,7 +208,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     SortedSet<Member> nodes = known.get();
     Catalog catalog = local.catalog();
     if (catalog != null) {
-      for (Layout.Host host : catalog.layout().nodes()) {
+      for (Layout.Host host : catalog.overview().nodes()) {
         nodes.removeIf(member -> member.nodeId() == host.member().nodeId());
         // A node may be stopped for good when it is drained.
         if (host.isUp() || host.state() == Layout.State.ACTIVE || host.replicas() > 0) {

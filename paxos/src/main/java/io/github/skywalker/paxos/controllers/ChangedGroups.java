@@ -1,16 +1,21 @@
 package io.github.skywalker.paxos.controllers;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 /** Passes the changes of groups to the work lists of a node. Thread: any. */
 public final class ChangedGroups {
+
   /** Observes the work lists, for tests. Thread: that of each list. */
   public interface Observer {
-    /** Called when a list evaluates its condition for a group, apart from the audit. */
+    /** Called when a list or a scan looks at a group, apart from the audit. */
     default void visited(String list, int group) {}
 
     /** Called when the audit has found work whose change was not published. */
@@ -18,33 +23,74 @@ public final class ChangedGroups {
   }
 
   private final Observer observer;
+  private final LongSupplier clock;
   private final List<WorkList> lists = new CopyOnWriteArrayList<>();
+  private final NavigableSet<Integer> open = new ConcurrentSkipListSet<>();
 
-  public ChangedGroups(Observer observer) {
+  /** Collects the progress for all lists, so that a step of a replica writes to one set. */
+  private final Set<Integer> progressed = ConcurrentHashMap.newKeySet();
+
+  public ChangedGroups(Observer observer, LongSupplier clock) {
     this.observer = observer;
+    this.clock = clock;
   }
 
-  /**
-   * Creates the list of a controller.
-   *
-   * @param all returns a view of the ids that the audit covers
-   * @param hasWork has no effects. Each change that can make it true must be published, or be
-   *     passed to {@link WorkList#changed}.
-   */
-  public WorkList newList(String name, Supplier<NavigableSet<Integer>> all, IntPredicate hasWork) {
-    WorkList list = new WorkList(name, all, hasWork, observer);
+  /** Creates the changes for code that runs without a node. */
+  public static ChangedGroups unobserved() {
+    return new ChangedGroups(new Observer() {}, () -> 0);
+  }
+
+  /** Begins to describe the list of a controller, which covers the open groups by default. */
+  public Subscription subscribe(String name) {
+    return new Subscription(this, name, () -> open, false, () -> "");
+  }
+
+  WorkList add(Subscription subscription, IntPredicate hasWork) {
+    WorkList list = new WorkList(subscription, hasWork, observer, clock);
     lists.add(list);
     return list;
   }
 
+  /** Notes that a group was opened on this node, or has left it. */
+  public void setOpen(int group, boolean isOpen) {
+    var unused = isOpen ? open.add(group) : open.remove(group);
+    publish(group);
+  }
+
   /**
-   * Call it after one of these has changed: the row of a group in the catalog; the presence, life,
-   * vote, membership or mastership of the local replica; the presence or vote of another replica. A
-   * chosen value is no such change.
+   * Call it after one of these has changed: the row of a group in the catalog; the life, vote,
+   * membership, known peers or mastership of the local replica; the presence or vote of another
+   * replica. A chosen value is no such change.
    */
   public void publish(int group) {
     for (WorkList list : lists) {
       list.changed(group);
+    }
+  }
+
+  /**
+   * Call it after any other change of a replica: a step of its core, a new report of a peer, or a
+   * checkpoint. Only the lists {@linkplain Subscription#withProgress with progress} get it.
+   */
+  public void progressed(int group) {
+    progressed.add(group);
+  }
+
+  /** Reports to the observer that code outside the lists has looked at a group in a scan. */
+  public void scanned(int group) {
+    observer.visited("scan", group);
+  }
+
+  /** Holds a lock, so that a round on another thread waits for the groups that this call takes. */
+  synchronized void passProgress() {
+    if (progressed.isEmpty()) {
+      return;
+    }
+    List<WorkList> following = lists.stream().filter(WorkList::followsProgress).toList();
+    for (Iterator<Integer> each = progressed.iterator(); each.hasNext(); ) {
+      Integer group = each.next();
+      each.remove();
+      following.forEach(list -> list.changed(group));
     }
   }
 }

@@ -1,13 +1,18 @@
 package io.github.skywalker.paxos.controllers;
 
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
-import java.util.NavigableSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,66 +21,138 @@ import org.slf4j.LoggerFactory;
  * work is done, so the controller sees its deadlines. An audit looks at one other group in each
  * round.
  *
- * <p>Thread: that of the controller, unless a method says otherwise.
+ * <p>Thread: any. The condition runs under the lock of the list.
  */
 public final class WorkList {
+
+  /** Progress passes through several threads, and is published by the last one. */
+  private static final long PROGRESS_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final Logger log = LoggerFactory.getLogger(WorkList.class);
 
-  private final String name;
-  private final Supplier<NavigableSet<Integer>> all;
+  private final Subscription subscription;
   private final IntPredicate hasWork;
   private final ChangedGroups.Observer observer;
-  private final NavigableSet<Integer> changed = new ConcurrentSkipListSet<>();
+  private final LongSupplier clock;
+
+  private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
   private final SortedSet<Integer> listed = new TreeSet<>();
+
+  /** The findings of the audit that no publication has followed, with their deadlines. */
+  private final Map<Integer, Long> unexplained = new HashMap<>();
+
+  /** The facts of the node in the last round; null before the first one. */
+  private @Nullable Object facts;
 
   /** The group of the last audit; -1 before the first one of a pass. */
   private int audited = -1;
 
   WorkList(
-      String name,
-      Supplier<NavigableSet<Integer>> all,
+      Subscription subscription,
       IntPredicate hasWork,
-      ChangedGroups.Observer observer) {
-    this.name = name;
-    this.all = all;
+      ChangedGroups.Observer observer,
+      LongSupplier clock) {
+    this.subscription = subscription;
     this.hasWork = hasWork;
     this.observer = observer;
+    this.clock = clock;
   }
 
-  /** Notes that a group may have work now. Thread: any. */
+  boolean followsProgress() {
+    return subscription.followsProgress;
+  }
+
+  /** Notes that a group may have work now. */
   public void changed(int group) {
     changed.add(group);
   }
 
-  /** Notes an event that can cause work in any group. Thread: any. */
+  /** Notes an event that can cause work in any group. */
   public void allChanged() {
-    changed.addAll(all.get());
+    changed.addAll(subscription.all.get());
   }
 
-  /** Begins a round. Returns the groups with work, as a view that lasts until the next round. */
+  /** Begins a round, and returns the groups with work. */
   public SortedSet<Integer> nextRound() {
-    for (Iterator<Integer> each = changed.iterator(); each.hasNext(); ) {
-      listed.add(each.next());
-      each.remove();
-    }
-    listed.removeIf(group -> !visit(group));
-    audit();
-    return Collections.unmodifiableSortedSet(listed);
+    return nextRound(hasWork);
   }
 
-  private boolean visit(int group) {
-    observer.visited(name, group);
-    return hasWork.test(group);
+  /** Begins a round in which a group stays on the list if its visit returns true. */
+  synchronized SortedSet<Integer> nextRound(IntPredicate visit) {
+    takeChanges();
+    audit();
+    listed.removeIf(group -> !visit(group, visit));
+    return new TreeSet<>(listed);
+  }
+
+  /**
+   * Begins a round that ends at the first result.
+   *
+   * @param search is called for the groups with work, in the order of their ids
+   * @return null if the search has returned null for all of them
+   */
+  public synchronized <T> @Nullable T findFirst(IntFunction<@Nullable T> search) {
+    takeChanges();
+    audit();
+    for (Iterator<Integer> each = listed.iterator(); each.hasNext(); ) {
+      int group = each.next();
+      if (!visit(group, hasWork)) {
+        each.remove();
+        continue;
+      }
+      T found = search.apply(group);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private boolean visit(int group, IntPredicate visit) {
+    observer.visited(subscription.name, group);
+    return visit.test(group);
+  }
+
+  private void takeChanges() {
+    Object present = subscription.facts.get();
+    if (!Objects.equals(present, facts)) {
+      facts = present;
+      listed.addAll(subscription.all.get());
+      unexplained.clear();
+    }
+    if (followsProgress()) {
+      subscription.changes.passProgress();
+    }
+    if (changed.isEmpty()) {
+      return; // The iterator would pass over the whole table, which never shrinks.
+    }
+    for (Iterator<Integer> each = changed.iterator(); each.hasNext(); ) {
+      Integer group = each.next();
+      each.remove();
+      listed.add(group);
+      unexplained.remove(group);
+    }
   }
 
   private void audit() {
-    Integer next = all.get().higher(audited);
+    long now = clock.getAsLong();
+    Integer next = subscription.all.get().higher(audited);
     audited = next == null ? -1 : next;
     if (next != null && !listed.contains(next) && hasWork.test(next) && !changed.contains(next)) {
-      // No warning, because another thread may be between a change and its publication.
-      log.debug("The audit has found work for the {} in group {}.", name, next);
-      observer.missed(name, next);
       listed.add(next);
+      unexplained.putIfAbsent(next, followsProgress() ? now + PROGRESS_DELAY_NANOS : now);
+    }
+    for (var each = unexplained.entrySet().iterator(); each.hasNext(); ) {
+      Map.Entry<Integer, Long> finding = each.next();
+      if (now - finding.getValue() >= 0) {
+        // No warning, because another thread may be between a change and its publication.
+        log.debug(
+            "The audit has found work for the {} in group {}.",
+            subscription.name,
+            finding.getKey());
+        observer.missed(subscription.name, finding.getKey());
+        each.remove();
+      }
     }
   }
 }

@@ -34,6 +34,9 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   private long at = Grants.NEVER;
   private long demandedUntil = Grants.NEVER;
 
+  /** The delay before the first canvass; -1 if it is random, or was used. */
+  private long firstDelay = -1;
+
   /** Steps the replica when the {@link ElectionLimit} gives this group its turn. */
   private Runnable wake = () -> {};
 
@@ -97,10 +100,16 @@ final class ElectionTimer implements ElectionLimit.Candidate {
     return random.nextLong(options.maxElectionDelayNanos() + 1);
   }
 
+  /** Sets the delay before the first canvass, in place of a random one. */
+  void setFirstDelay(long nanos) {
+    firstDelay = nanos;
+  }
+
   /** Sets a time to contend, after a random delay, unless one is set. */
   void ensureSet(long now) {
     if (at == Grants.NEVER) {
-      at = now + delay();
+      at = now + (firstDelay >= 0 && seen.isZero() ? firstDelay : delay());
+      firstDelay = -1;
     }
   }
 

@@ -224,6 +224,11 @@ public final class Replica {
     electionTimer.onTurn(wake);
   }
 
+  /** Sets the delay before the first canvass of a new group, in place of a random one. */
+  public void setFirstDelay(long nanos) {
+    electionTimer.setFirstDelay(nanos);
+  }
+
   /** Sets the budget that this replica shares with the other groups of its node. */
   public void setLagBudget(LagBudget budget) {
     instances.setLagBudget(budget);

@@ -335,6 +335,7 @@ public final class Group {
   private void cleaned(long upTo) {
     services.probe().cleaned(id(), upTo);
     context.observer().cleaned(id(), upTo);
+    context.progressed().run();
   }
 
   /** Reads a decided value again for machines that lag. Thread: apply loop. */
@@ -566,6 +567,7 @@ public final class Group {
    * Tells the peers, with the next heartbeat, the {@code chosenUpTo} and whether this node votes.
    */
   public void announce() {
+    context.progressed().run();
     services.changes().progressed(this);
   }
 

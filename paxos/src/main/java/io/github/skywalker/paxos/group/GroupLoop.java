@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
-public final class GroupLoop {
+public final class GroupLoop implements PeerEvents.Subscriber {
 
   private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
 
@@ -52,6 +52,7 @@ public final class GroupLoop {
 
   private final @Nullable CheckpointScheduler checkpoints;
   private final Runnable announce;
+  private final KnownPeers knownPeers;
   private final @Nullable MessageTrace trace;
 
   private final AtomicBoolean grantsChanged = new AtomicBoolean();
@@ -105,6 +106,7 @@ public final class GroupLoop {
     this.writeAhead = applier.storesOwnState() ? new WriteAhead(applier) : null;
     this.checkpoints = checkpoints;
     this.announce = announce;
+    this.knownPeers = new KnownPeers(services.peers().events(), this);
     this.trace = MessageTrace.ifEnabled(options.id(), node);
     this.sender =
         new GroupSender(
@@ -119,7 +121,8 @@ public final class GroupLoop {
   }
 
   /** The state of the group after its last step. Thread: any. */
-  GroupView view() {
+  @Override
+  public GroupView view() {
     return view;
   }
 
@@ -218,6 +221,7 @@ public final class GroupLoop {
     fault = found;
     groupLog.stored(replica.chosenUpTo());
     publish();
+    knownPeers.update(view);
     String why = found != null ? found : replica.damage();
     if (why == null && replica.onlyLearns()) {
       why =
@@ -255,6 +259,7 @@ public final class GroupLoop {
   /* Events. */
 
   /** Steps the replica with an event, on the group loop. Thread: any. */
+  @Override
   public void post(Event event) {
     loop.execute(() -> step(event));
   }
@@ -263,6 +268,7 @@ public final class GroupLoop {
    * Tells the replica that grants have changed. Calls are merged into one event until the replica
    * has received it. Thread: any.
    */
+  @Override
   public void grantsChanged() {
     if (grantsChanged.compareAndSet(false, true)) {
       loop.execute(
@@ -304,6 +310,7 @@ public final class GroupLoop {
 
   private void carryOut(Event event, @Nullable Runnable whenSynced) {
     Ready ready = null;
+    knownPeers.beforeStep(event);
     try {
       ready = replica.step(event, clock.nanos());
       carryOut(event, ready, whenSynced);
@@ -395,8 +402,12 @@ public final class GroupLoop {
     view = now;
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
-        || now.membership().version() != before.membership().version()) {
+        || !now.membership().equals(before.membership())
+        || now.peers().size() != before.peers().size()) {
+      knownPeers.update(now);
       services.resources().changes().publish(options.id());
+    } else {
+      services.resources().changes().progressed(options.id());
     }
     if (now.participation() != before.participation()
         || !Objects.equals(now.whyNotVoting(), before.whyNotVoting())) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
@@ -17,6 +18,7 @@ import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
+import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
@@ -24,6 +26,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -161,7 +164,11 @@ public final class GroupOpener {
       opened.groupLoop().announceWhenVoting();
     }
     boolean isFounded = group.membership().isPresent() && replica.chosenUpTo() == 0;
-    opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
+    boolean isEmpty = isFounded && state == null && store.last(group.id()) == 0;
+    opened.newMachines().opened(isEmpty);
+    if (isEmpty && node.managed().isPresent() && group.id() > Catalog.GROUP) {
+      replica.setFirstDelay(firstTurn(founding) * group.maxElectionDelay().toNanos());
+    }
     if (replica.state().membership().members().size() == 1 && lacksRoomForCopy(store)) {
       replica.startWithoutRoom();
     }
@@ -171,6 +178,21 @@ public final class GroupOpener {
       opened.groupLoop().boundLoss(losses, state);
     }
     return opened;
+  }
+
+  /**
+   * Returns the number of founders that contend before this node in a new managed group. They take
+   * turns in an order that rotates with the id, so the first masters are balanced. Rule N7.
+   */
+  private int firstTurn(Membership founding) {
+    Grants grants = services.peers().grants();
+    int self = node.self().nodeId();
+    long now = services.resources().clock().nanos();
+    List<Integer> able =
+        grants.rolesOf(founding).full().stream()
+            .filter(id -> id == self || (grants.hears(id, now) && !grants.isDisconnected(id)))
+            .toList();
+    return able.contains(self) ? Math.floorMod(able.indexOf(self) - group.id(), able.size()) : 1;
   }
 
   /**

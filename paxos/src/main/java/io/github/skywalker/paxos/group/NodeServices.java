@@ -83,7 +83,8 @@ public record NodeServices(
       StateComparison comparison,
       PeerVersions versions,
       PeerCopies copies,
-      WitnessRetention witnessLog) {}
+      WitnessRetention witnessLog,
+      PeerEvents events) {}
 
   /**
    * The bounds of all groups together.

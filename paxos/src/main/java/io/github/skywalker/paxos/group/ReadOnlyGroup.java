@@ -125,6 +125,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return group.newMachines().areAllUnused() && group.versions().awaitsFirstRaise();
   }
 
+  /** Whether {@link #awaitsVersions} can become true without a change of the replica. */
+  public boolean mayAwaitVersions() {
+    return group.newMachines().areAllUnused() && group.versions().canRise();
+  }
+
   /** See {@link GroupVersions#warning}. */
   public @Nullable String versionWarning() {
     return group.versions().warning();

@@ -43,6 +43,7 @@ final class CatalogCalls implements Catalog {
   private final LossSurvey losses;
   private final Joining joining;
   private final Supplier<Layout> layout;
+  private final Supplier<Layout> overview;
 
   CatalogCalls(
       NodeResources resources,
@@ -52,7 +53,9 @@ final class CatalogCalls implements Catalog {
       Sources sources,
       LossSurvey losses,
       Joining joining,
-      Supplier<Layout> layout) {
+      Supplier<Layout> layout,
+      Supplier<Layout> overview) {
+    this.overview = overview;
     this.joining = joining;
     this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
     this.callbacks = resources.loops().callbacks();
@@ -277,6 +280,16 @@ final class CatalogCalls implements Catalog {
   @Override
   public Layout layout() {
     return layout.get();
+  }
+
+  @Override
+  public Layout overview() {
+    return overview.get();
+  }
+
+  @Override
+  public Optional<String> nameOf(int group) {
+    return Optional.ofNullable(view.catalog().group(group)).map(CatalogGroup::getName);
   }
 
   @Override

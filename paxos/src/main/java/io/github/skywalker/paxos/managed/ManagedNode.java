@@ -71,6 +71,7 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final CatalogMachine machine;
   private final ClusterView view;
   private final NearestReplicas nearest;
+  private final Layouts layouts;
   private final RequestServer server;
   private final FeedRequests feedRequests;
   private final RoutedFeeds feeds;
@@ -197,12 +199,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.isConverting = cluster.card() == null && !groups.present().isEmpty();
     this.machine =
         new CatalogMachine(
-            resources.nodeId(),
-            resources.world().disk(),
-            this::checkSoon,
-            resources.changes()::publish);
+            resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     groups.use(new FactsInCatalog(view));
+    this.layouts = new Layouts(view);
     this.nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
     this.server = new RequestServer(resources, view, nearest, feedRequests);
@@ -246,7 +246,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             new Sources(view, checkpoints),
             new LossSurvey(loop, view, access, betweenGroups),
             joining,
-            this::layout);
+            () -> layout(view.catalog().groups()),
+            () -> layout(layouts.unsettled()));
     this.registration =
         new Registration(
             resources,
@@ -520,16 +521,16 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     return calls;
   }
 
-  private Layout layout() {
+  private Layout layout(Collection<CatalogGroup> shown) {
     List<String> notes =
         Stream.of(
                 Stream.of(whyNotStarted(), outages.held()),
-                Layouts.notesOnSpace(view),
+                layouts.notesOnSpace(shown),
                 FailedReplicas.report(view.catalog()).values().stream())
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
-    return Layouts.of(cluster.id(), view, notes, nearest.zones().all());
+    return layouts.of(cluster.id(), shown, notes, nearest.zones().all());
   }
 
   /* The network. Thread: network loop. */

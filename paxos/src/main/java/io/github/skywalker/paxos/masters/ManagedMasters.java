@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.masters;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.MasterReport;
 import java.util.Comparator;
@@ -9,58 +12,53 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 
 /**
- * The balanced managed groups that one node leads at one moment, and the nodes that could take them
- * over. Rules N6, N7.
+ * The balanced managed groups that one node leads, and the nodes that could take them over. Rules
+ * N6, N7.
  *
  * <p>Not thread-safe.
  */
-final class ManagedMasters {
-
-  private final int self;
-  private final BiPredicate<Integer, ReadOnlyGroup> canLead;
-
-  /** The possible successors in each group in which this node is no candidate. */
-  private final Map<ReadOnlyGroup, List<Integer>> misplaced = new LinkedHashMap<>();
-
-  /** The possible successors in each of the other groups. */
-  private final Map<ReadOnlyGroup, List<Integer>> placed = new LinkedHashMap<>();
-
-  /** The other candidates of the placed groups, whether they can lead now or not. */
-  private final Set<Integer> peers = new TreeSet<>();
-
-  private final Set<Integer> takers = new TreeSet<>();
+final class ManagedMasters implements Tally.Sums<ManagedMasters.Entry> {
 
   /**
-   * Creates the object without groups.
+   * A group that this node leads.
    *
-   * @param canLead whether a node can take a group over now
+   * @param isPlaced whether this node is one of its {@link Candidates}
+   * @param others the other candidates, whether they can lead now or not
+   * @param able those that can
    */
-  ManagedMasters(int self, BiPredicate<Integer, ReadOnlyGroup> canLead) {
+  record Entry(ReadOnlyGroup group, boolean isPlaced, List<Integer> others, List<Integer> able) {}
+
+  private final int self;
+  private final NavigableMap<Integer, Entry> misplaced = new TreeMap<>();
+  private final NavigableMap<Integer, Entry> placed = new TreeMap<>();
+
+  /** The other candidates of the placed groups. */
+  private final Multiset<Integer> peers = TreeMultiset.create();
+
+  private final Multiset<Integer> takers = TreeMultiset.create();
+
+  ManagedMasters(int self) {
     this.self = self;
-    this.canLead = canLead;
   }
 
-  /** Adds a group that this node leads, with its {@link Candidates}. */
-  void add(ReadOnlyGroup group, List<Integer> candidates) {
-    List<Integer> others = candidates.stream().filter(node -> node != self).toList();
-    List<Integer> able = others.stream().filter(node -> canLead.test(node, group)).toList();
-    if (candidates.contains(self)) {
-      placed.put(group, able);
-      peers.addAll(others);
-      takers.addAll(able);
-    } else {
-      misplaced.put(group, able);
+  @Override
+  public void count(int id, Entry entry, int sign) {
+    Map<Integer, Entry> groups = entry.isPlaced ? placed : misplaced;
+    var unused = sign > 0 ? groups.put(id, entry) : groups.remove(id);
+    if (entry.isPlaced) {
+      entry.others.forEach(node -> peers.setCount(node, peers.count(node) + sign));
+      entry.able.forEach(node -> takers.setCount(node, takers.count(node) + sign));
     }
   }
 
   MasterReport report() {
-    return new MasterReport(placed.size(), takers);
+    return new MasterReport(placed.size(), new TreeSet<>(takers.elementSet()));
   }
 
   /**
@@ -70,10 +68,12 @@ final class ManagedMasters {
    * @param reports the reports of the available nodes, by node id
    * @param areSteady whether no report has changed for a lease. A step of a chain improves nothing
    *     by itself, so it must not rely on an old report.
+   * @param after the hand-overs begin with the first group whose id is higher than this
    */
-  SuccessorPlan plan(SortedMap<Integer, MasterReport> reports, boolean areSteady) {
-    Map<ReadOnlyGroup, Integer> successors = toCandidates(reports);
-    boolean isComplete = successors.size() == misplaced.size() && takers.equals(peers);
+  SuccessorPlan plan(SortedMap<Integer, MasterReport> reports, boolean areSteady, int after) {
+    Map<ReadOnlyGroup, Integer> successors = toCandidates(reports, after);
+    boolean isComplete =
+        successors.size() == misplaced.size() && takers.elementSet().equals(peers.elementSet());
     if (!successors.isEmpty() || takers.isEmpty()) {
       return new SuccessorPlan(successors, isComplete);
     }
@@ -86,35 +86,35 @@ final class ManagedMasters {
       }
     }
     // A group that one step has passed is of no use to a later step for the same taker.
-    Map<Integer, Iterator<Map.Entry<ReadOnlyGroup, List<Integer>>>> rests = new HashMap<>();
+    Map<Integer, Iterator<Entry>> rests = new HashMap<>();
     for (ClusterShares.Step step : steps) {
       if (step.giver() == self) {
         Iterators.tryFind(
-                rests.computeIfAbsent(step.taker(), taker -> placed.entrySet().iterator()),
-                each ->
-                    each.getValue().contains(step.taker())
-                        && !successors.containsKey(each.getKey()))
+                rests.computeIfAbsent(
+                    step.taker(), taker -> SuccessorPlan.inTurn(placed, after).iterator()),
+                each -> each.able.contains(step.taker()) && !successors.containsKey(each.group))
             .toJavaUtil()
-            .ifPresent(found -> successors.put(found.getKey(), step.taker()));
+            .ifPresent(found -> successors.put(found.group, step.taker()));
       }
     }
     return new SuccessorPlan(successors, isComplete);
   }
 
   /** Gives each misplaced group to the possible successor that leads the fewest groups. */
-  private Map<ReadOnlyGroup, Integer> toCandidates(Map<Integer, MasterReport> reports) {
+  private Map<ReadOnlyGroup, Integer> toCandidates(Map<Integer, MasterReport> reports, int after) {
     Map<Integer, Integer> led = new HashMap<>();
     reports.forEach((node, report) -> led.put(node, report.led()));
     Map<ReadOnlyGroup, Integer> successors = new LinkedHashMap<>();
-    misplaced.forEach(
-        (group, able) ->
-            able.stream()
-                .min(Comparator.comparingInt(node -> led.getOrDefault(node, 0)))
-                .ifPresent(
-                    node -> {
-                      successors.put(group, node);
-                      led.merge(node, 1, Integer::sum);
-                    }));
+    SuccessorPlan.inTurn(misplaced, after)
+        .forEach(
+            each ->
+                each.able.stream()
+                    .min(Comparator.comparingInt(node -> led.getOrDefault(node, 0)))
+                    .ifPresent(
+                        node -> {
+                          successors.put(each.group, node);
+                          led.merge(node, 1, Integer::sum);
+                        }));
     return successors;
   }
 }

@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos.masters;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -12,9 +14,9 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,7 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +53,7 @@ public final class MasterBalancer {
   private static final int STEADY_LEASES = 2;
 
   /** The most groups that move at once. */
-  private static final int MAX_MOVING = 32;
+  private static final int MAX_MOVING = 128;
 
   /** The most groups that leave a node with a cut link, or a slow one, at once. */
   private static final int MAX_LEAVING = 1024;
@@ -58,7 +62,7 @@ public final class MasterBalancer {
    * The number of concurrent hand-overs is one, plus one for every {@code GROUPS_FOR_ONE} groups
    * that have to move.
    */
-  private static final int GROUPS_FOR_ONE = 32;
+  private static final int GROUPS_FOR_ONE = 8;
 
   /**
    * A hand-over that has begun.
@@ -80,7 +84,17 @@ public final class MasterBalancer {
    */
   private final long quietNanos;
 
-  private final Collection<ReadOnlyGroup> groups;
+  private final Map<Integer, ReadOnlyGroup> groups;
+  private final ManagedMasters managed;
+  private final StaticMasters unmanaged = new StaticMasters();
+  private final Tally<ManagedMasters.Entry> managedTally;
+  private final Tally<StaticMasters.Entry> unmanagedTally;
+
+  /** The preferences and the nodes by which the tallies were last updated. */
+  private MasterPreferences tallied = MasterPreferences.NONE;
+
+  private Candidates sharing = new Candidates(Map.of(), Distances.NONE);
+
   private final LinkWatch linkWatch;
   private final HandOvers handOvers;
   private final BiPredicate<Integer, Integer> cannotExecute;
@@ -140,6 +154,7 @@ public final class MasterBalancer {
    * @param heartbeats knows the other nodes and their priorities
    * @param cannotExecute whether a peer has reported that it lacks a group, or that its machines
    *     have stopped
+   * @param peerContacts returns a value that changes if that can change in all groups of a peer
    * @param groups a view of the groups that are open on the node
    */
   public MasterBalancer(
@@ -147,7 +162,8 @@ public final class MasterBalancer {
       Heartbeats heartbeats,
       LinkWatch linkWatch,
       BiPredicate<Integer, Integer> cannotExecute,
-      Collection<ReadOnlyGroup> groups,
+      Supplier<?> peerContacts,
+      Map<Integer, ReadOnlyGroup> groups,
       HandOvers handOvers) {
     long leaseNanos = heartbeats.leaseNanos();
     this.self = resources.nodeId();
@@ -160,6 +176,28 @@ public final class MasterBalancer {
     this.steadyNanos = STEADY_LEASES * leaseNanos;
     this.quietNanos = leaseNanos / 2;
     this.groups = groups;
+    this.managed = new ManagedMasters(self);
+    this.managedTally =
+        resources
+            .changes()
+            .subscribe("managed masters")
+            .withProgress()
+            .dependingOn(
+                () ->
+                    List.of(
+                        sharingPriorities(),
+                        distances,
+                        links,
+                        tallied.isCurrent(),
+                        peerContacts.get()))
+            .tally(this::managedEntry, managed);
+    this.unmanagedTally =
+        resources
+            .changes()
+            .subscribe("static masters")
+            .withProgress()
+            .dependingOn(() -> links)
+            .tally(this::staticEntry, unmanaged);
     this.pausedUntil = clock.nanos() + steadyNanos;
   }
 
@@ -218,10 +256,10 @@ public final class MasterBalancer {
     }
     isDue |= others.keySet().stream().anyMatch(this::hasNewReport);
     if (isDue) {
-      ManagedMasters managed = reportManaged(now);
+      reportManaged(now);
       if (moving.isEmpty() && now - pausedUntil >= 0) {
         isDue = false;
-        handOver(managed, now);
+        handOver(now);
       }
     }
   }
@@ -231,25 +269,59 @@ public final class MasterBalancer {
     return last != null && !last.equals(heartbeats.mastersOf(node));
   }
 
-  /** Examines the managed groups that this node leads, and renews the reports. */
-  private ManagedMasters reportManaged(long now) {
-    MasterPreferences wanted = preferences;
+  /** Returns null unless this node leads the group, and balances it across the cluster. */
+  private ManagedMasters.@Nullable Entry managedEntry(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    if (group == null || !group.view().leads() || !group.isBalanced() || !tallied.covers(id)) {
+      return null;
+    }
+    MasterPreferences.OfGroup wanted = tallied.of(id);
+    List<Integer> candidates =
+        tallied.isCurrent() && sharing.isAvailable(self) && !links.divides(group.view())
+            ? sharing.of(Candidates.idsOf(group.membership()), wanted.preferred())
+            : List.of(self);
+    List<Integer> rivals = candidates.stream().filter(node -> node != self).toList();
+    return new ManagedMasters.Entry(
+        group,
+        candidates.contains(self),
+        rivals,
+        rivals.stream().filter(node -> node != wanted.leaving() && canLead(node, group)).toList());
+  }
+
+  /**
+   * Returns null unless the group is balanced among the groups with the same members. While a link
+   * is cut, members see different nodes and would compute different shares, so the groups concerned
+   * are left out.
+   */
+  private StaticMasters.@Nullable Entry staticEntry(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    return group != null
+            && !tallied.covers(id)
+            && group.isBalanced()
+            && !links.divides(group.view())
+        ? StaticMasters.Entry.of(group)
+        : null;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The sets are views, and their rows are published.
+  private void updateTallies(Map<Integer, Integer> priorities) {
+    MasterPreferences before = tallied;
+    tallied = preferences;
+    sharing = new Candidates(priorities, distances);
+    if (tallied.managed() != before.managed()) {
+      groups.keySet().forEach(managedTally::changed);
+      groups.keySet().forEach(unmanagedTally::changed);
+    }
+    Sets.symmetricDifference(before.groups().entrySet(), tallied.groups().entrySet())
+        .forEach(each -> managedTally.changed(each.getKey()));
+    managedTally.update();
+    unmanagedTally.update();
+  }
+
+  /** Examines the groups that have changed, and renews the reports. */
+  private void reportManaged(long now) {
     Map<Integer, Integer> priorities = sharingPriorities();
-    Function<ReadOnlyGroup, List<Integer>> candidates = candidates(priorities);
-    ManagedMasters managed =
-        new ManagedMasters(
-            self, (node, group) -> node != wanted.of(group.id()).leaving() && canLead(node, group));
-    boolean mayGive = wanted.isCurrent() && priorities.containsKey(self);
-    groups.stream()
-        .filter(group -> wanted.covers(group.id()) && group.isBalanced() && group.view().leads())
-        .sorted(SuccessorPlan.inTurn(lastMoved))
-        .forEach(
-            group ->
-                managed.add(
-                    group,
-                    mayGive && !links.divides(group.view())
-                        ? candidates.apply(group)
-                        : List.of(self)));
+    updateTallies(priorities);
     heartbeats.setMasters(managed.report());
     SortedMap<Integer, MasterReport> present = new TreeMap<>();
     for (int node : priorities.keySet()) {
@@ -257,7 +329,6 @@ public final class MasterBalancer {
     }
     reportsChangedAt = present.equals(reports) ? reportsChangedAt : now;
     reports = present;
-    return managed;
   }
 
   /**
@@ -287,18 +358,11 @@ public final class MasterBalancer {
     return answer != null && !move.group.view().masterBallot().equals(move.before);
   }
 
-  /** Whether a group is balanced among the groups with the same members. */
-  private boolean mayMove(ReadOnlyGroup group) {
-    return movesOthers
-        ? group.hasElection() && !group.isBalanced()
-        : group.isBalanced() && !preferences.covers(group.id());
-  }
-
   /** Hands over the groups that other members can serve better. Returns whether there are any. */
   private boolean leave(long now) {
     SuccessorPlan plan =
         SuccessorPlan.leaving(
-            groups.stream().filter(ReadOnlyGroup::hasElection).toList(),
+            groups.values().stream().filter(ReadOnlyGroup::hasElection).toList(),
             others,
             candidates(others),
             links,
@@ -347,7 +411,7 @@ public final class MasterBalancer {
   /** Plans to hand over all groups, if any other member can lead them. Thread: any. */
   private SuccessorPlan giveAll() {
     return SuccessorPlan.leaving(
-        List.copyOf(groups),
+        List.copyOf(groups.values()),
         others,
         candidates(others),
         links,
@@ -355,17 +419,25 @@ public final class MasterBalancer {
         view -> Long.MAX_VALUE);
   }
 
-  /**
-   * Plans equal shares. While a link is cut, members see different nodes and would compute
-   * different shares, so the groups concerned are left out.
-   */
-  private SuccessorPlan share(ManagedMasters managed, long now) {
-    List<ReadOnlyGroup> balanced =
-        groups.stream().filter(group -> mayMove(group) && !links.divides(group.view())).toList();
-    Candidates candidates = new Candidates(sharingPriorities(), distances);
-    SuccessorPlan plan = SuccessorPlan.of(balanced, self, candidates, this::canLead, lastMoved);
+  /** Plans equal shares. */
+  private SuccessorPlan share(long now) {
+    if (movesOthers) {
+      return withoutAutomaticBalance().plan(self, sharing, this::canLead, lastMoved);
+    }
     boolean areSteady = now - reportsChangedAt >= heartbeats.leaseNanos();
-    return movesOthers ? plan : plan.and(managed.plan(reports, areSteady));
+    return unmanaged
+        .plan(self, sharing, this::canLead, lastMoved)
+        .and(managed.plan(reports, areSteady, lastMoved));
+  }
+
+  private StaticMasters withoutAutomaticBalance() {
+    StaticMasters masters = new StaticMasters();
+    groups.values().stream()
+        .filter(group -> group.hasElection() && !group.isBalanced() && !links.divides(group.view()))
+        .map(StaticMasters.Entry::of)
+        .filter(Objects::nonNull)
+        .forEach(entry -> masters.count(entry.group().id(), entry, 1));
+    return masters;
   }
 
   /** Begins hand-overs until a number of groups moves. Returns how many have begun. */
@@ -388,8 +460,8 @@ public final class MasterBalancer {
     return moving.size() - before;
   }
 
-  private void handOver(ManagedMasters managed, long now) {
-    SuccessorPlan plan = isFit ? share(managed, now) : giveAll();
+  private void handOver(long now) {
+    SuccessorPlan plan = isFit ? share(now) : giveAll();
     moved += begin(plan, Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE), now);
     if (!moving.isEmpty()) {
       isDue = true;
@@ -412,6 +484,7 @@ public final class MasterBalancer {
    */
   public CompletableFuture<Void> close(RunLoop loop) {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
-    return new ClosingHandOver(loop, clock, groups, giveAll().successors(), handOvers).begin();
+    return new ClosingHandOver(loop, clock, groups.values(), giveAll().successors(), handOvers)
+        .begin();
   }
 }

@@ -31,10 +31,10 @@ final class MasterPlacement {
   }
 
   /** Adds a group with a master. */
-  void add(int master) {
+  void add(int master, int groups) {
     int at = Arrays.binarySearch(members, master);
     if (at >= 0) {
-      led[at]++;
+      led[at] += groups;
     }
   }
 

@@ -1,16 +1,16 @@
 package io.github.skywalker.paxos.masters;
 
+import com.google.common.collect.Iterables;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -24,72 +24,10 @@ import java.util.function.ToLongFunction;
  */
 record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete) {
 
-  /**
-   * The groups with the same members: the placement of their masters, and the groups that the node
-   * leads.
-   */
-  private record SameMembers(
-      List<Integer> members, MasterPlacement placement, List<ReadOnlyGroup> own) {
-
-    SameMembers(List<Integer> members) {
-      this(members, new MasterPlacement(members), new ArrayList<>());
-    }
-  }
-
-  /**
-   * Plans the hand-overs of a node.
-   *
-   * @param groups the groups that are taken into account
-   * @param canLead whether a node can take a group over now
-   * @param after the hand-overs begin with the first group whose id is higher than this
-   */
-  static SuccessorPlan of(
-      Iterable<ReadOnlyGroup> groups,
-      int self,
-      Candidates candidates,
-      BiPredicate<Integer, ReadOnlyGroup> canLead,
-      int after) {
-    Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
-    for (ReadOnlyGroup group : groups) {
-      GroupView view = group.view();
-      if (view.master().isPresent()) {
-        List<Integer> members = Candidates.idsOf(view.membership());
-        SameMembers set = byMembers.computeIfAbsent(members, SameMembers::new);
-        set.placement.add(view.master().get().member().nodeId());
-        if (view.leads()) {
-          set.own.add(group);
-        }
-      }
-    }
-    Map<ReadOnlyGroup, Integer> successors = new LinkedHashMap<>();
-    boolean isComplete = true;
-    for (SameMembers set : byMembers.values()) {
-      Map<Integer, Integer> places = new TreeMap<>();
-      set.placement
-          .moves(self, candidates.ranks(set.members))
-          .forEach(node -> places.merge(node, 1, Integer::sum));
-      set.own.sort(inTurn(after));
-      for (ReadOnlyGroup group : set.own) {
-        if (places.isEmpty()) {
-          break;
-        }
-        for (int node : places.keySet()) {
-          if (canLead.test(node, group)) {
-            successors.put(group, node);
-            places.computeIfPresent(node, (id, left) -> left == 1 ? null : left - 1);
-            break;
-          }
-        }
-      }
-      isComplete &= places.isEmpty();
-    }
-    return new SuccessorPlan(successors, isComplete);
-  }
-
   /** Orders groups by their ids, beginning above an id, so that a refusal blocks no other group. */
-  static Comparator<ReadOnlyGroup> inTurn(int after) {
-    return Comparator.comparing((ReadOnlyGroup group) -> group.id() <= after)
-        .thenComparing(ReadOnlyGroup::id);
+  static <T> Iterable<T> inTurn(NavigableMap<Integer, T> byId, int after) {
+    return Iterables.concat(
+        byId.tailMap(after, false).values(), byId.headMap(after, true).values());
   }
 
   /** Returns the hand-overs of this plan, followed by those of a plan for other groups. */

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ProposalCheck;
@@ -19,7 +20,6 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups that a node cannot serve, the reason for each, and whether other nodes can serve
- * them. Reads only the last state of each group, so it is cheap even for thousands of groups.
- * Thread: any.
+ * them. It examines only the groups that have changed or have a problem. Thread: any.
  */
 public final class HealthCheck {
 
@@ -107,7 +106,8 @@ public final class HealthCheck {
 
   private final int self;
   private final boolean isManaged;
-  private final Collection<ReadOnlyGroup> groups;
+  private final Map<Integer, ReadOnlyGroup> groups;
+  private final WorkList suspects;
   private final Grants grants;
   private final PeerGroups peers;
   private final PeerReplicas peerReplicas;
@@ -122,11 +122,13 @@ public final class HealthCheck {
    * Creates the check of a node.
    *
    * @param groups a view of the groups that are open on the node
+   * @param facts the state of the node and its peers, on which the health of each group depends
    * @param otherWarnings returns the warnings that are not about replicas
    */
   public HealthCheck(
       NodeResources resources,
-      Collection<ReadOnlyGroup> groups,
+      Map<Integer, ReadOnlyGroup> groups,
+      Supplier<?> facts,
       Grants grants,
       PeerGroups peers,
       ReplicaCheck replicas,
@@ -143,31 +145,78 @@ public final class HealthCheck {
     this.network = network;
     this.clock = resources.clock();
     this.storage = resources.storage();
+    this.suspects =
+        resources
+            .changes()
+            .subscribe("health")
+            .withProgress()
+            .dependingOn(facts)
+            .list(this::isSuspect);
+  }
+
+  /** Whether a group has a problem, or can get one while only time passes. */
+  private boolean isSuspect(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    return group != null
+        && (group.life().isStopped()
+            || group.hangs()
+            || group.mayAwaitVersions()
+            || isBehind(group)
+            || examine(group, clock.nanos()) != null);
+  }
+
+  private boolean isBehind(ReadOnlyGroup group) {
+    GroupView view = group.view();
+    long applied = group.appliedUpTo();
+    for (Member member : view.membership().members()) {
+      PeerGroups.Hosted hosted = peers.find(member.nodeId(), group.id());
+      if (hosted != null && hosted.chosenUpTo() > applied) {
+        return true;
+      }
+    }
+    return view.newestKnown() > applied;
+  }
+
+  /** Returns the groups that may have a problem. All others are healthy. */
+  private List<ReadOnlyGroup> suspects() {
+    return suspects.nextRound().stream().map(groups::get).filter(Objects::nonNull).toList();
   }
 
   /** Returns the problems of all groups. */
   public Health health() {
     List<Health.Problem> problems = new ArrayList<>();
     Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
-    boolean isFit = collect(found);
+    List<ReadOnlyGroup> examined = new ArrayList<>();
+    boolean isFit = collect(found, examined);
     found.forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
     SortedSet<Integer> waiting = new TreeSet<>();
-    groups.stream().filter(each -> each.life().isWaiting()).forEach(each -> waiting.add(each.id()));
-    SortedSet<Integer> broken = brokenGroups();
+    examined.stream()
+        .filter(each -> each.life().isWaiting())
+        .forEach(each -> waiting.add(each.id()));
+    SortedSet<Integer> broken = brokenGroups(examined);
     boolean isReady = managed == null ? problems.isEmpty() : isFit;
     return new Health(problems, warnings(broken), broken, waiting, isFit, isReady);
   }
 
   /** See {@link Health#brokenGroups}. */
   SortedSet<Integer> brokenGroups() {
+    return brokenGroups(suspects());
+  }
+
+  private SortedSet<Integer> brokenGroups(List<ReadOnlyGroup> examined) {
     SortedSet<Integer> broken = new TreeSet<>();
-    for (ReadOnlyGroup group : groups) {
+    for (ReadOnlyGroup group : examined) {
       if ((group.life().isStopped() || group.hangs()) && isBroken(group)) {
         broken.add(group.id());
       }
     }
     unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
     return broken;
+  }
+
+  /** Returns the number of groups that refuse all requests on this node. */
+  int stoppedGroups() {
+    return (int) suspects().stream().filter(group -> group.life().isStopped()).count();
   }
 
   /** See {@link Managed#cannotOpen}. */
@@ -241,7 +290,10 @@ public final class HealthCheck {
 
   /** Whether all groups have halted for good, as after a failure of the log. */
   private boolean hasNodeEnded() {
-    return !groups.isEmpty() && groups.stream().allMatch(group -> group.life().hasEnded());
+    return !groups.isEmpty()
+        && groups.keySet().stream()
+            .map(groups::get)
+            .allMatch(group -> group == null || group.life().hasEnded());
   }
 
   /** See {@link Health#warnings}. */
@@ -259,15 +311,14 @@ public final class HealthCheck {
     Managed layer = managed;
     if (layer != null) {
       all.addAll(layer.warnings());
-      for (ReadOnlyGroup group : groups) {
-        Finding finding = group.id() == Catalog.GROUP ? examine(group, clock.nanos()) : null;
-        if (finding != null) {
-          all.add(
-              new Health.Problem(
-                  new TreeSet<>(List.of(group.id())),
-                  "groups cannot be created or moved, because the catalog is not available: "
-                      + finding.reason()));
-        }
+      ReadOnlyGroup catalog = groups.get(Catalog.GROUP);
+      Finding finding = catalog == null ? null : examine(catalog, clock.nanos());
+      if (finding != null) {
+        all.add(
+            new Health.Problem(
+                new TreeSet<>(List.of(Catalog.GROUP)),
+                "groups cannot be created or moved, because the catalog is not available: "
+                    + finding.reason()));
       }
     }
     return all;
@@ -288,11 +339,8 @@ public final class HealthCheck {
           : null;
     }
     if (hasNodeEnded()) { // The catalog may be the only group, and is optional.
-      return groups.stream()
-          .filter(group -> group.id() == Catalog.GROUP)
-          .findAny()
-          .map(catalog -> stopped(catalog.life()))
-          .orElse(null);
+      ReadOnlyGroup catalog = groups.get(Catalog.GROUP);
+      return catalog == null ? null : stopped(catalog.life());
     }
     String obstacle = layer.obstacle();
     return obstacle == null ? null : new Finding(Kind.REFUSES, obstacle);
@@ -301,12 +349,14 @@ public final class HealthCheck {
   /** Returns the ids of the groups that have each problem. */
   public Map<Finding, SortedSet<Integer>> findings() {
     Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
-    var unused = collect(found);
+    var unused = collect(found, new ArrayList<>());
     return found;
   }
 
-  /** Adds all problems to a map. Returns whether the node is fit. */
-  private boolean collect(Map<Finding, SortedSet<Integer>> found) {
+  /**
+   * Adds all problems to a map, and the examined groups to a list. Returns whether the node is fit.
+   */
+  private boolean collect(Map<Finding, SortedSet<Integer>> found, List<ReadOnlyGroup> examined) {
     Finding ofNode = ofNode();
     if (ofNode != null) {
       found.put(ofNode, new TreeSet<>(managed == null ? List.of() : List.of(Catalog.GROUP)));
@@ -317,8 +367,9 @@ public final class HealthCheck {
       found.computeIfAbsent(each.finding(), none -> new TreeSet<>()).add(each.group());
       isFit &= !each.isOwnFault();
     }
+    examined.addAll(suspects());
     long now = clock.nanos();
-    for (ReadOnlyGroup group : groups) {
+    for (ReadOnlyGroup group : examined) {
       Finding finding = find(group, now);
       if (finding != null) {
         found.computeIfAbsent(finding, each -> new TreeSet<>()).add(group.id());
@@ -340,23 +391,28 @@ public final class HealthCheck {
     Finding ofNode = ofNode();
     Optional<Unopened> unopened = unopened().filter(Unopened::isOwnFault).findFirst();
     boolean isStrict = managed == null || hasNodeEnded();
-    long now = clock.nanos();
-    for (ReadOnlyGroup group : groups) {
-      Finding finding = find(group, now);
-      if (finding == null
-          || (!isStrict && (isExcused(group, finding) || isStarting(group, finding)))) {
-        continue;
-      }
-      boolean mayBeBroken =
-          !isStrict
-              && finding.kind() == Kind.STOPPED
-              && (!group.life().needsRestart() || others(group).working() == 0);
-      return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
+    Finding ofGroup = suspects.findFirst(id -> obstacle(groups.get(id), isStrict));
+    if (ofGroup != null) {
+      return ofGroup;
     }
     if (unopened.isEmpty() && ofNode == null) {
       hasBeenFit = true;
     }
     return unopened.map(Unopened::finding).orElse(ofNode);
+  }
+
+  private @Nullable Finding obstacle(@Nullable ReadOnlyGroup group, boolean isStrict) {
+    Finding finding = group == null ? null : find(group, clock.nanos());
+    if (group == null
+        || finding == null
+        || (!isStrict && (isExcused(group, finding) || isStarting(group, finding)))) {
+      return null;
+    }
+    boolean mayBeBroken =
+        !isStrict
+            && finding.kind() == Kind.STOPPED
+            && (!group.life().needsRestart() || others(group).working() == 0);
+    return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
   }
 
   private @Nullable Finding find(ReadOnlyGroup group, long now) {

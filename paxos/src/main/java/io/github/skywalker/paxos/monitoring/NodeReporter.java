@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Describes the state of this node as a whole. Reads the last state of each group, which takes some
- * milliseconds for thousands of groups. Thread: any.
+ * Describes the state of this node as a whole. Only a selection of groups reads all of them.
+ * Thread: any.
  */
 public final class NodeReporter {
 
@@ -45,7 +44,7 @@ public final class NodeReporter {
   private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
 
   private final Member self;
-  private final Collection<ReadOnlyGroup> groups;
+  private final Map<Integer, ReadOnlyGroup> groups;
   private final HealthCheck healthCheck;
   private final Supplier<NodeStatistics> statistics;
   private final @Nullable Path dataDirectory;
@@ -61,7 +60,7 @@ public final class NodeReporter {
    */
   public NodeReporter(
       Member self,
-      Collection<ReadOnlyGroup> groups,
+      Map<Integer, ReadOnlyGroup> groups,
       HealthCheck healthCheck,
       Supplier<NodeStatistics> statistics,
       @Nullable Path dataDirectory,
@@ -90,20 +89,21 @@ public final class NodeReporter {
             new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
       }
     }
-    long halted = groups.stream().filter(group -> group.life().isStopped()).count();
+
     DiskSpace disk = diskSpace();
-    List<ReadOnlyGroup> found = find(selection.search(), reasons);
+    boolean onlyCounts = selection.count() == 0 && selection.search().isBlank();
+    List<ReadOnlyGroup> found = onlyCounts ? List.of() : find(selection.search(), reasons);
     return new NodeReport(
         self,
         Version.CURRENT,
         Duration.ofNanos(clock.nanos() - started),
         isClosing.getAsBoolean(),
-        (int) halted,
+        healthCheck.stoppedGroups(),
         disk.total(),
         disk.free(),
         statistics.get(),
         problems,
-        found.size(),
+        onlyCounts ? groups.size() : found.size(),
         selection.count() == 0
             ? List.of()
             : found.stream()
@@ -148,7 +148,7 @@ public final class NodeReporter {
   /** Returns the groups that match a search. A search needs no token, so it finds no messages. */
   private List<ReadOnlyGroup> find(String search, Map<Integer, String> reasons) {
     String wanted = search.strip().toLowerCase(Locale.ROOT);
-    List<ReadOnlyGroup> found = new ArrayList<>(groups);
+    List<ReadOnlyGroup> found = new ArrayList<>(groups.values());
     if (wanted.chars().allMatch(Character::isDigit)) {
       found.removeIf(
           group -> !wanted.isEmpty() && !Integer.toString(group.id()).startsWith(wanted));

@@ -1,16 +1,19 @@
 package io.github.skywalker.paxos.monitoring;
 
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.peers.VersionReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.IntConsumer;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,27 @@ public final class PeerGroups {
       boolean machinesStopped,
       StateCondition condition,
       long storedUpTo,
-      ReportedProgress history) {}
+      ReportedProgress history) {
+
+    private Hosted withHistory(ReportedProgress other) {
+      return new Hosted(
+          chosenUpTo,
+          catchUpTo,
+          contact,
+          founders,
+          participation,
+          hosting,
+          fastFailover,
+          versions,
+          machinesStopped,
+          condition,
+          storedUpTo,
+          other);
+    }
+  }
+
+  private record Contact(
+      int node, int boot, boolean isConnected, boolean isCurrent, boolean isComplete) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -84,18 +107,20 @@ public final class PeerGroups {
   private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
+  /** The groups that any peer in {@link #peers} has. */
+  private final NavigableSet<Integer> reported = new ConcurrentSkipListSet<>();
+
   private final long leaseNanos;
-  private final IntConsumer changed;
+  private final ChangedGroups changes;
   private volatile boolean hasVersions;
 
   /**
    * Creates an empty table.
    *
-   * @param changed is told each group in which a peer has appeared, has left, or has begun or
-   *     ceased to vote
+   * @param changes is told each group whose report has changed
    */
-  public PeerGroups(long leaseNanos, IntConsumer changed) {
-    this.changed = changed;
+  public PeerGroups(long leaseNanos, ChangedGroups changes) {
+    this.changes = changes;
     this.leaseNanos = leaseNanos;
   }
 
@@ -125,7 +150,7 @@ public final class PeerGroups {
       Set<Integer> former = groupsOf(node);
       peer = new Peer(boot);
       peers.put(node, peer);
-      former.forEach(changed::accept);
+      former.forEach(this::left);
     }
     if (peer.boot > boot
         || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
@@ -180,10 +205,17 @@ public final class PeerGroups {
     return peer != null && peer.cannotOpen && lacks(node, group);
   }
 
+  private void left(int group) {
+    if (peers.values().stream().noneMatch(peer -> peer.groups.containsKey(group))) {
+      reported.remove(group);
+    }
+    changes.publish(group);
+  }
+
   private void take(Peer peer, Heartbeats.GroupProgress mark, long now) {
     if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
       peer.groups.remove(mark.group());
-      changed.accept(mark.group());
+      left(mark.group());
       return;
     }
     Hosted before = peer.groups.get(mark.group());
@@ -191,8 +223,7 @@ public final class PeerGroups {
     if (before != null && (peer.isCurrent || before.contact == peer.contact)) {
       catchUpTo = before.catchUpTo;
     }
-    peer.groups.put(
-        mark.group(),
+    Hosted hosted =
         new Hosted(
             mark.chosenUpTo(),
             catchUpTo,
@@ -206,9 +237,16 @@ public final class PeerGroups {
             mark.condition(),
             mark.storedUpTo(),
             (before == null ? ReportedProgress.none(now) : before.history)
-                .with(mark.chosenUpTo(), now, leaseNanos)));
-    if (before == null || before.participation != mark.participation()) {
-      changed.accept(mark.group());
+                .with(mark.chosenUpTo(), now, leaseNanos));
+    if (peer.groups.put(mark.group(), hosted) == null) {
+      reported.add(mark.group());
+    }
+    if (before == null
+        || before.participation != mark.participation()
+        || before.founders != mark.founders()) {
+      changes.publish(mark.group());
+    } else if (!hosted.withHistory(before.history).equals(before)) {
+      changes.progressed(mark.group()); // Heartbeats also repeat the reports of idle groups.
     }
   }
 
@@ -228,6 +266,19 @@ public final class PeerGroups {
   /** Returns whether any peer has ever reported a machine with a version. */
   public boolean hasVersions() {
     return hasVersions;
+  }
+
+  /**
+   * Returns a value that changes with the connection of any peer, or the completeness of its
+   * reports.
+   */
+  public Object contacts() {
+    List<Contact> all = new ArrayList<>();
+    peers.forEach(
+        (node, peer) ->
+            all.add(
+                new Contact(node, peer.boot, isConnected(node), peer.isCurrent, peer.isComplete)));
+    return all;
   }
 
   public boolean isConnected(int node) {
@@ -283,5 +334,10 @@ public final class PeerGroups {
   public Set<Integer> groupsOf(int node) {
     Peer peer = peers.get(node);
     return peer == null ? Set.of() : peer.groups.keySet();
+  }
+
+  /** Returns a view of the groups that any peer has reported. */
+  public NavigableSet<Integer> reportedGroups() {
+    return reported;
   }
 }

@@ -5,6 +5,8 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.StopCheck;
+import io.github.skywalker.paxos.controllers.Subscription;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -50,6 +52,7 @@ public final class ReplicaCheck {
   private final Supplier<Links> links;
   private final Grants grants;
   private final Clock clock;
+  private final WorkList withWarnings;
 
   /** The groups in the log that were not opened since the start. */
   private final Set<Integer> unopened = ConcurrentHashMap.newKeySet();
@@ -65,13 +68,15 @@ public final class ReplicaCheck {
       PeerGroups peers,
       Supplier<Links> links,
       Grants grants,
-      Clock clock) {
+      Clock clock,
+      Subscription changes) {
     this.self = self;
     this.groups = groups;
     this.peers = peers;
     this.links = links;
     this.grants = grants;
     this.clock = clock;
+    this.withWarnings = changes.list(this::hasWarnings);
   }
 
   /** Notes a group that the log contains, and that is not open. */
@@ -88,25 +93,37 @@ public final class ReplicaCheck {
   public List<Health.Problem> warnings() {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
     unopened.forEach(group -> add(found, NOT_OPEN, group));
-    for (int node : peers.nodes()) {
-      for (ReadOnlyGroup group : groups.values()) {
-        add(found, warning(group, node), group.id());
-      }
-    }
-    long now = clock.nanos();
-    groups.values().forEach(group -> add(found, lastFullMember(group, now), group.id()));
-    for (Links.Link link : links.get().cut()) {
-      String warning =
-          describe(link)
-              + ", although both run. Masters move to the members that reach the most others. Check"
-              + " the routes and firewalls between the two";
-      for (ReadOnlyGroup group : groups.values()) {
-        if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
-          add(found, warning, group.id());
-        }
-      }
+    for (int id : withWarnings.nextRound()) {
+      addWarnings(found, id);
     }
     return problems(found);
+  }
+
+  private boolean hasWarnings(int id) {
+    Map<String, SortedSet<Integer>> found = new TreeMap<>();
+    addWarnings(found, id);
+    return !found.isEmpty();
+  }
+
+  private void addWarnings(Map<String, SortedSet<Integer>> found, int id) {
+    ReadOnlyGroup group = groups.get(id);
+    if (group == null) {
+      return;
+    }
+    for (int node : peers.nodes()) {
+      add(found, warning(group, node), id);
+    }
+    add(found, lastFullMember(group, clock.nanos()), id);
+    for (Links.Link link : links.get().cut()) {
+      if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
+        add(
+            found,
+            describe(link)
+                + ", although both run. Masters move to the members that reach the most others."
+                + " Check the routes and firewalls between the two",
+            id);
+      }
+    }
   }
 
   /** Returns a warning if a group with a witness has only one working full member. */

@@ -1,9 +1,5 @@
 package io.github.skywalker.paxos.monitoring;
 
-import io.github.skywalker.api.FeedStatistics;
-import io.github.skywalker.api.FeedStatistics.Backlog;
-import io.github.skywalker.api.FeedStatistics.Lag;
-import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Checkpoints;
@@ -13,27 +9,20 @@ import io.github.skywalker.api.NodeStatistics.Log;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.NodeStatistics.Repairs;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.NodeServices;
-import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.runtime.CountingObserver;
 import io.github.skywalker.paxos.runtime.LogObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Reads the totals of a node. Reads only the last state of each group, like {@link HealthCheck}.
- * Thread: any.
- */
+/** Reads the totals of a node. Thread: any. */
 public final class StatisticsReader {
 
   private final NodeOptions options;
-  private final Collection<ReadOnlyGroup> groups;
+  private final GroupTotals groups;
   private final NodeServices services;
   private final LogStore log;
   private final LogObserver written;
@@ -42,13 +31,8 @@ public final class StatisticsReader {
   private final HealthCheck healthCheck;
   private final CertificateCheck certificate;
 
-  /**
-   * Creates the reader of a node.
-   *
-   * @param groups a view of the groups that are open on the node
-   */
   public StatisticsReader(
-      Collection<ReadOnlyGroup> groups,
+      GroupTotals groups,
       NodeServices services,
       HealthCheck healthCheck,
       CertificateCheck certificate) {
@@ -66,6 +50,7 @@ public final class StatisticsReader {
 
   public NodeStatistics read() {
     Network.Traffic traffic = services.peers().network().traffic();
+    GroupTotals.Figures sums = groups.read();
     return new NodeStatistics(
         results.totals(),
         new Log(
@@ -74,11 +59,9 @@ public final class StatisticsReader {
             written.bytes(),
             log.usedBytes(),
             log.condition() != LogStore.Condition.INTACT),
-        groups(),
+        groups(sums),
         new Checkpoints(
-            events.checkpoints.sum(),
-            events.failedCheckpoints.sum(),
-            groups.stream().mapToLong(ReadOnlyGroup::checkpointBytes).sum()),
+            events.checkpoints.sum(), events.failedCheckpoints.sum(), sums.checkpointBytes()),
         queues(traffic),
         new Connections(
             traffic.nodes(),
@@ -89,74 +72,24 @@ public final class StatisticsReader {
                 + events.refusals.sum()
                 + services.resources().loops().droppedMessages()),
         certificate.expiry(),
-        feeds(),
-        new Repairs(
-            events.repairs,
-            (int) groups.stream().filter(group -> group.life().isRebuilding()).count(),
-            (int) groups.stream().filter(group -> group.life().isInDispute()).count()));
+        sums.feeds(),
+        new Repairs(events.repairs, sums.rebuilding(), sums.inDispute()));
   }
 
-  private FeedStatistics feeds() {
-    long bytes = 0;
-    List<Lag> lags = new ArrayList<>();
-    List<Backlog> backlogs = new ArrayList<>();
-    for (ReadOnlyGroup group : groups) {
-      FeedStatus feed = group.feed();
-      bytes += feed.bytes();
-      feed.consumers()
-          .forEach(
-              (name, position) ->
-                  lags.add(
-                      new Lag(
-                          name,
-                          group.id(),
-                          feed.newest().number() - position.number(),
-                          Math.max(0, feed.oldest().number() - position.number()))));
-      group
-          .unansweredMessages()
-          .forEach((target, messages) -> backlogs.add(new Backlog(target, group.id(), messages)));
-    }
-    return new FeedStatistics(
-        bytes,
-        lags.stream().mapToLong(Lag::events).sum(),
-        backlogs.stream().mapToLong(Backlog::messages).sum(),
-        lags,
-        backlogs);
-  }
-
-  private Groups groups() {
-    int open = 0;
-    int led = 0;
-    long learning = 0;
-    long maxLearning = 0;
-    long applying = 0;
-    long maxApplying = 0;
-    for (ReadOnlyGroup group : groups) {
-      open++;
-      if (group.isMaster()) {
-        led++;
-      }
-      GroupView view = group.view();
-      long unlearned = view.newestKnown() - view.chosenUpTo();
-      learning += unlearned;
-      maxLearning = Math.max(maxLearning, unlearned);
-      long unapplied = Math.max(0, view.chosenUpTo() - group.appliedUpTo());
-      applying += unapplied;
-      maxApplying = Math.max(maxApplying, unapplied);
-    }
+  private Groups groups(GroupTotals.Figures sums) {
     int unavailable = healthCheck.findings().values().stream().mapToInt(Set::size).sum();
     return new Groups(
-        open,
-        led,
+        sums.open(),
+        sums.led(),
         unavailable,
         events.elections.sum(),
         events.electionsWon.sum(),
-        learning,
-        maxLearning,
-        applying,
-        maxApplying,
+        sums.learning().getSum(),
+        sums.learning().getMax(),
+        sums.applying().getSum(),
+        sums.applying().getMax(),
         healthCheck.brokenGroups().size(),
-        (int) groups.stream().filter(ReadOnlyGroup::hangs).count());
+        sums.hung());
   }
 
   private List<Queue> queues(Network.Traffic traffic) {

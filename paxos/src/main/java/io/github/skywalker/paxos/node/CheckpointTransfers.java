@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node;
 
 import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.TransferRate;
@@ -36,7 +37,11 @@ final class CheckpointTransfers {
 
   private final RunLoop loop;
   private final TransferRate pace;
-  private final Iterable<Group> groups;
+  private final ChangedGroups changes;
+
+  /** The fetchers that have had an offer, and may still be active. */
+  private final Map<Group, CheckpointFetcher> fetchers = new LinkedHashMap<>();
+
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
 
@@ -59,12 +64,11 @@ final class CheckpointTransfers {
    * Creates the transfers of a node.
    *
    * @param pace runs the tasks that send pieces, within the limit of bytes per second
-   * @param groups a view of the groups that are open on the node
    */
-  CheckpointTransfers(RunLoop loop, TransferRate pace, Iterable<Group> groups) {
+  CheckpointTransfers(RunLoop loop, TransferRate pace, ChangedGroups changes) {
     this.loop = loop;
     this.pace = pace;
-    this.groups = groups;
+    this.changes = changes;
   }
 
   /** Receives a message from another node. Thread: any. */
@@ -112,7 +116,7 @@ final class CheckpointTransfers {
       group.offerCheckpoint(from, message.getCheckpointWanted().getInstance());
     } else if (wasActive || hasRoom()) {
       postponed.remove(group);
-      fetching.offered(from, message.getCheckpointOffer());
+      offer(group, new Offer(from, message.getCheckpointOffer()));
     } else {
       postponed.merge(
           group,
@@ -131,17 +135,22 @@ final class CheckpointTransfers {
       Group group = postponed.keySet().iterator().next();
       Offer next = Objects.requireNonNull(postponed.remove(group));
       if (group.view().participation() != Participation.ENDED) {
-        Objects.requireNonNull(group.checkpointing()).fetching().offered(next.node, next.offer);
+        offer(group, next);
       }
     }
   }
 
+  private void offer(Group group, Offer offer) {
+    CheckpointFetcher fetching = Objects.requireNonNull(group.checkpointing()).fetching();
+    fetching.offered(offer.node, offer.offer);
+    fetchers.put(group, fetching);
+    changes.progressed(group.id());
+  }
+
   private boolean hasRoom() {
-    int active = 0;
-    for (Group group : groups) {
-      GroupCheckpointing checkpointing = group.checkpointing();
-      active += checkpointing != null && checkpointing.fetching().isActive() ? 1 : 0;
-    }
-    return active < MAX_FETCHING;
+    fetchers
+        .entrySet()
+        .removeIf(each -> !each.getValue().isActive() || each.getKey().life().view().hasEnded());
+    return fetchers.size() < MAX_FETCHING;
   }
 }

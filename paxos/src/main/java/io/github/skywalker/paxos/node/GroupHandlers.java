@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
@@ -36,6 +37,8 @@ final class GroupHandlers {
   private final HeartbeatLoop heartbeats;
   private final WitnessLog witnessLog;
   private final HeldHandlers held;
+  private final PeerEvents events;
+  private final EarlyMessages early;
   private final long maxBytes;
 
   GroupHandlers(
@@ -43,7 +46,10 @@ final class GroupHandlers {
       NodePeers peers,
       Map<Integer, Group> groups,
       HeartbeatLoop heartbeats,
-      WitnessLog witnessLog) {
+      WitnessLog witnessLog,
+      PeerEvents events) {
+    this.events = events;
+    this.early = new EarlyMessages(resources.clock(), resources.options().lease().toNanos());
     this.witnessLog = witnessLog;
     this.resources = resources;
     this.peers = peers;
@@ -52,7 +58,8 @@ final class GroupHandlers {
     this.maxBytes = resources.options().maxIncomingBytes();
     this.held = new HeldHandlers(peers.router, resources.observer(), maxBytes);
     CheckpointTransfers transfers =
-        new CheckpointTransfers(resources.loops().slowTasks(), peers.transferRate, groups.values());
+        new CheckpointTransfers(
+            resources.loops().slowTasks(), peers.transferRate, resources.changes());
 
     held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);
@@ -80,7 +87,9 @@ final class GroupHandlers {
         (node, boot, message) -> {
           Group group = groups.get(message.getGroup());
           if (group == null) {
-            refuse(node, "group " + message.getGroup() + " is not open on this node");
+            if (resources.options().managed().isEmpty() || !early.keep(node, message)) {
+              refuse(node, "group " + message.getGroup() + " is not open on this node");
+            }
           } else if (group.heartbeats().isStranger(node)) { // Rule M8.
             refuse(node, "its group " + group.id() + " has other founding members");
           } else {
@@ -97,11 +106,22 @@ final class GroupHandlers {
     peers.router.handleEncoded(this::receivedEncoded);
   }
 
+  /** Passes a replica the messages of its first election that have arrived before it was open. */
+  void started(Group group) {
+    for (EarlyMessages.Kept kept : early.take(group.id())) {
+      try {
+        toReplica(group, kept.from(), kept.message());
+      } catch (MalformedMessageException malformed) {
+        refuse(kept.from(), String.valueOf(malformed.getMessage()));
+      }
+    }
+  }
+
   private void connected(Member peer) {
     int node = peer.nodeId();
     peers.directory.connected(peer);
     heartbeats.connected(node);
-    groups.values().forEach(group -> group.groupLoop().post(new Event.Connected(node)));
+    events.connected(node);
   }
 
   private void disconnected(int node) {

@@ -207,8 +207,7 @@ public final class GroupRegistry {
     open.put(group.id(), group);
     stored.remove(group.id());
     replicaCheck.opened(group.id());
-    resources.changes().publish(group.id());
-    peers.directory.groupsChanged();
+    resources.changes().setOpen(group.id(), true);
     String excluded = peers.exclusion.reason();
     if (excluded != null) { // The node was excluded while it opened the group.
       group.shutdown().leave(excluded);
@@ -337,7 +336,7 @@ public final class GroupRegistry {
       return false;
     }
     peers.directory.forget(group.id());
-    resources.changes().publish(group.id());
+    resources.changes().setOpen(group.id(), false);
     return true;
   }
 

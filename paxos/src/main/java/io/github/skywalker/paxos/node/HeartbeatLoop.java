@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.node;
 
-import com.google.common.collect.Collections2;
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.network.Flow;
@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.FastFailover;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.masters.TieBreaker;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
@@ -32,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,10 @@ final class HeartbeatLoop {
   private final VersionRaiser raiser;
   private final IdleHints hints = new IdleHints();
   private final TieBreaker tieBreaker;
+  private final PeerEvents events;
+
+  /** The groups that have heard a peer while they had a machine that other nodes may lack. */
+  private final Set<Integer> withNewMachines = new TreeSet<>();
 
   /** The groups whose progress the next heartbeat reports. */
   private final Queue<Group> changed = new ThreadSafeQueue<>();
@@ -98,7 +104,9 @@ final class HeartbeatLoop {
       Runnable onBeat,
       BooleanSupplier cannotOpen,
       Map<Integer, Long> fetched,
-      TieBreaker tieBreaker) {
+      TieBreaker tieBreaker,
+      PeerEvents events) {
+    this.events = events;
     this.tieBreaker = tieBreaker;
     this.self = resources.nodeId();
     this.peers = peers;
@@ -127,7 +135,7 @@ final class HeartbeatLoop {
           beat();
           long wait = grants.waitEnd(clock.nanos());
           if (wait != Grants.NEVER) {
-            loop.at(wait, this::wakeGroups);
+            loop.at(wait, () -> events.givenGrantChanged(PeerEvents.ALL_PEERS));
           }
         });
   }
@@ -166,7 +174,7 @@ final class HeartbeatLoop {
     heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
     if (!timeTold && clocks.isUsed()) {
       timeTold = true;
-      wakeLeaders();
+      events.heldGrantChanged(PeerEvents.ALL_PEERS);
     }
     heartbeats.setTransfers(transfers());
     onBeat.run();
@@ -174,8 +182,7 @@ final class HeartbeatLoop {
     hints.beat();
     tieBreaker.beat();
     busy.removeIf(group -> !group.watch());
-    peerDirectory.askForLost(
-        Collections2.transform(groups.values(), Group::readOnly), clock.nanos());
+    peerDirectory.askForLost(clock.nanos());
     long next = clock.nanos() + periodNanos;
     loop.at(
         next,
@@ -297,7 +304,7 @@ final class HeartbeatLoop {
               clock.nanos() + FastFailover.graceNanos(heartbeats.leaseNanos()),
               () -> wakeGroupsOf(node));
           peerGroups.disconnected(node);
-          groups.values().forEach(group -> group.newMachines().disconnected(node));
+          withNewMachines.removeIf(id -> !keepsNewMachines(groups.get(id), node));
         });
   }
 
@@ -324,7 +331,7 @@ final class HeartbeatLoop {
             cost,
             () -> {
               if (heartbeats.granted(from, grant, clock.nanos())) {
-                wakeLeaders();
+                events.heldGrantChanged(from);
               }
               setLapseTimer();
             });
@@ -350,7 +357,7 @@ final class HeartbeatLoop {
     network.sendFirst(from, HeartbeatCodec.write(grant));
     setLapseTimer();
     if (isNew) {
-      wakeGroups();
+      events.givenGrantChanged(from);
     }
     encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
@@ -365,6 +372,9 @@ final class HeartbeatLoop {
       // A witness needs no machine.
       Set<Integer> machines = grants.isWitness(from) ? group.newMachines().told() : mark.machines();
       group.newMachines().heard(from, fromBoot, machines, group.view().membership());
+      if (group.newMachines().isAnyNew()) {
+        withNewMachines.add(group.id());
+      }
       if (group.view().isNews(from, fromBoot, mark)) {
         Event event =
             new Event.PeerChosen(
@@ -400,38 +410,26 @@ final class HeartbeatLoop {
   private void lapsed() {
     lapse = null;
     long now = clock.nanos();
-    boolean held = grants.lapseHeld(now);
-    if (grants.lapseGiven(now)) {
-      wakeGroups();
-    } else if (held) {
-      wakeLeaders();
-    }
+    Set<Integer> held = grants.lapseHeld(now);
+    Set<Integer> given = grants.lapseGiven(now);
+    given.forEach(events::givenGrantChanged);
+    Sets.difference(held, given).forEach(events::heldGrantChanged);
     setLapseTimer();
   }
 
-  /** Called when the grants of this node to others change. Any group may now contend. */
-  private void wakeGroups() {
-    groups.values().forEach(group -> group.groupLoop().grantsChanged());
+  /** Tells a group that a peer is disconnected. Returns whether it still has new machines. */
+  private static boolean keepsNewMachines(@Nullable Group group, int peer) {
+    if (group == null) {
+      return false;
+    }
+    group.newMachines().disconnected(peer);
+    return group.newMachines().isAnyNew();
   }
 
   /** Called when a connection may have stayed closed for long enough to fail over. Rule F1. */
   private void wakeGroupsOf(int master) {
-    if (stopped || grants.disconnectedFor(master, clock.nanos()) < 0) {
-      return;
-    }
-    for (Group group : groups.values()) {
-      if (group.readOnly().hasFastFailover() && group.view().promised().node() == master) {
-        group.groupLoop().grantsChanged();
-      }
-    }
-  }
-
-  /** Called when the grants of others to this node change. Only leaders and candidates use them. */
-  private void wakeLeaders() {
-    for (Group group : groups.values()) {
-      if (group.view().leadsOrContends()) {
-        group.groupLoop().grantsChanged();
-      }
+    if (!stopped && grants.disconnectedFor(master, clock.nanos()) >= 0) {
+      events.gone(master);
     }
   }
 }

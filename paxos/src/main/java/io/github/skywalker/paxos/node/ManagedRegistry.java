@@ -55,6 +55,7 @@ public final class ManagedRegistry implements HostedGroups {
   private final NodeResources resources;
   private final Loops loops;
   private final PeerGroups peers;
+  private final GroupHandlers handlers;
 
   /** The groups that are being closed. */
   private final Map<Integer, CompletableFuture<Void>> closing = new ConcurrentHashMap<>();
@@ -65,6 +66,7 @@ public final class ManagedRegistry implements HostedGroups {
     this.resources = services.resources();
     this.loops = resources.loops();
     this.peers = peers;
+    this.handlers = groups.handlers;
   }
 
   @Override
@@ -158,7 +160,10 @@ public final class ManagedRegistry implements HostedGroups {
     return registry.open(
         options,
         () -> opening.open(new GroupOpener(options, its)),
-        group -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
+        group -> {
+          loops.ofHeartbeats().execute(() -> repeatHeartbeats(group));
+          loops.ofGroup(group.id()).execute(() -> handlers.started(group));
+        });
   }
 
   /**
@@ -222,7 +227,11 @@ public final class ManagedRegistry implements HostedGroups {
                 LogRecordCodec.dropped(
                     id, resources.storage().log().state(id), resources.storage().log().last(id)))
         .thenCompose(state -> erase(id, List.of(state)))
-        .thenRun(() -> registry.stored().remove(id));
+        .thenRun(
+            () -> {
+              registry.stored().remove(id);
+              resources.changes().publish(id);
+            });
   }
 
   /**

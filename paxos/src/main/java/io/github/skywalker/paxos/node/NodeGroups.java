@@ -1,13 +1,12 @@
 package io.github.skywalker.paxos.node;
 
-import com.google.common.collect.Collections2;
-import com.google.common.collect.Maps;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.group.CatalogFacts;
@@ -15,6 +14,7 @@ import io.github.skywalker.paxos.group.CatchUpServer;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -53,12 +53,12 @@ public final class NodeGroups {
   public final MasterBalancer balancer;
   private final NodeResources resources;
   private final NodePeers peers;
-  private final Map<Integer, Group> open;
+  private final OpenGroups open;
   private final WitnessLog witnessLog;
   private final WitnessGroups witnessGroups;
   private final ClockWatch clockWatch;
   private final HeartbeatLoop heartbeatLoop;
-  private final GroupHandlers handlers;
+  final GroupHandlers handlers;
   private final ImmutableFileCheck fileCheck;
   private final VolumeKeeper space;
 
@@ -67,15 +67,15 @@ public final class NodeGroups {
    *
    * @param open an empty map, to which this stage adds the open groups by their ids
    */
-  public NodeGroups(NodeResources resources, NodePeers peers, Map<Integer, Group> open, Probe probe)
+  public NodeGroups(NodeResources resources, NodePeers peers, OpenGroups open, Probe probe)
       throws IOException {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();
-    Map<Integer, ReadOnlyGroup> readOnly = Maps.transformValues(open, Group::readOnly);
+    Map<Integer, ReadOnlyGroup> readOnly = open.readOnly();
     this.resources = resources;
     this.peers = peers;
     this.open = open;
-    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly.values());
+    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly);
     this.services =
         new NodeServices(
             resources,
@@ -95,7 +95,8 @@ public final class NodeGroups {
             peers.heartbeats,
             monitors.links,
             peers.hosted::cannotExecute,
-            readOnly.values(),
+            peers.hosted::contacts,
+            readOnly,
             this::handOver);
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
@@ -117,8 +118,11 @@ public final class NodeGroups {
                 peers.heartbeats,
                 monitors.links,
                 readOnly.values(),
-                group -> monitors.replicas.workingFullMembers(group, clock.nanos())));
-    this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop, witnessLog);
+                group -> monitors.replicas.workingFullMembers(group, clock.nanos())),
+            services.peers().events());
+    this.handlers =
+        new GroupHandlers(
+            resources, peers, open, heartbeatLoop, witnessLog, services.peers().events());
     start();
   }
 
@@ -136,12 +140,15 @@ public final class NodeGroups {
         new HeardVersions(
             peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
         new HeardCopies(peers.hosted, peers.grants, resources.clock()),
-        witnessLog);
+        witnessLog,
+        new PeerEvents(resources.loops().ofHeartbeats(), resources.clock()));
   }
 
   private NodeServices.Limits limits() {
     NodeOptions options = resources.options();
     boolean isManaged = options.managed().isPresent();
+    WorkList senders =
+        resources.changes().subscribe("backlogs").withProgress().list(this::mayHaveBacklog);
     return new NodeServices.Limits(
         new NodeQuota(
             "proposals on this node",
@@ -153,13 +160,24 @@ public final class NodeGroups {
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),
-            Collections2.transform(
-                Collections2.filter(open.values(), this::canSend),
-                group -> group.applier().feed().sent()),
+            () ->
+                senders.nextRound().stream()
+                    .map(open::get)
+                    .filter(group -> group != null && canSend(group))
+                    .map(group -> group.applier().feed().sent())
+                    .iterator(),
             resources.loops().ofHeartbeats(),
             full -> peers.shortages.setFullTargets(resources.nodeId(), full)),
         new ElectionLimit(options.maxContendingGroups()),
         () -> MAX_TAIL_BYTES / Math.max(1, Math.max(options.groups().size(), open.size())));
+  }
+
+  private boolean mayHaveBacklog(int id) {
+    Group group = open.get(id);
+    return group != null
+        && (group.applier().appliedUpTo() < group.view().chosenUpTo()
+            || group.applier().isLoading()
+            || !group.applier().feed().sent().unanswered().isEmpty());
   }
 
   /** The backlog of a group that can neither add nor deliver messages fills no target. Rule O9. */
@@ -254,7 +272,7 @@ public final class NodeGroups {
     @Override
     public void membersChanged(Membership membership) {
       membership.members().forEach(peers.network::know);
-      peers.directory.groupsChanged();
+
       balancer.changed();
     }
 

@@ -3,10 +3,13 @@ package io.github.skywalker.paxos.node;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.feed.BacklogBudget;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.masters.LinkWatch;
 import io.github.skywalker.paxos.monitoring.CertificateCheck;
+import io.github.skywalker.paxos.monitoring.GroupTotals;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.ReadySignal;
 import io.github.skywalker.paxos.monitoring.ReplicaCheck;
@@ -19,15 +22,16 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeCheck;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +64,13 @@ public final class NodeMonitors {
   private final VolumeKeeper volume;
   private final LogStore log;
   private final BacklogBudget backlogs;
-  private final WitnessLog witnessLog;
-  private final Collection<ReadOnlyGroup> groups;
+
+  private final Map<Integer, ReadOnlyGroup> groups;
+
+  /** Each check returns one kind of warning about a group, or null. */
+  private final List<Function<ReadOnlyGroup, @Nullable String>> groupChecks;
+
+  private final WorkList withWarnings;
 
   NodeMonitors(
       NodeServices services,
@@ -70,23 +79,51 @@ public final class NodeMonitors {
       WitnessLog witnessLog,
       VolumeKeeper volume) {
     this.volume = volume;
-    this.witnessLog = witnessLog;
+
     NodeResources resources = services.resources();
     int self = resources.nodeId();
     Clock clock = resources.clock();
     Loops loops = resources.loops();
     this.log = resources.storage().log();
     this.backlogs = services.limits().backlogs();
-    this.groups = groups.values();
+    this.groups = groups;
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
     this.certificate =
         new CertificateCheck(self, resources.address().tlsFiles().orElse(null), clock);
-    this.time = new TimeCheck(self, groups.values(), peers.steadyClock, peers.clocks, clock);
-    this.replicas = new ReplicaCheck(self, groups, peers.hosted, links::links, peers.grants, clock);
+    ChangedGroups changes = resources.changes();
+    Supplier<?> facts =
+        () ->
+            List.of(
+                peers.grants.running(clock.nanos()),
+                peers.hosted.contacts(),
+                links.links().cut(),
+                resources.storage().directory().awaitsFormat(),
+                resources.storage().directory().finalizedFormat(),
+                witnessLog.isOverfull());
+    this.groupChecks =
+        List.of(
+            ReadOnlyGroup::versionWarning,
+            group -> group.life().warning(),
+            group -> group.life().dispute().describe(),
+            group -> group.hangs() ? HANGS : null,
+            witnessLog::warning);
+    this.withWarnings =
+        changes.subscribe("warnings").withProgress().dependingOn(facts).list(this::hasWarning);
+    this.time = new TimeCheck(self, groups, changes, peers.steadyClock, peers.clocks, clock);
+    this.replicas =
+        new ReplicaCheck(
+            self,
+            groups,
+            peers.hosted,
+            links::links,
+            peers.grants,
+            clock,
+            changes.subscribe("missing replicas").withProgress().dependingOn(facts));
     this.health =
         new HealthCheck(
             resources,
-            groups.values(),
+            groups,
+            facts,
             peers.grants,
             peers.hosted,
             replicas,
@@ -98,18 +135,20 @@ public final class NodeMonitors {
     long settledAt = clock.nanos() + SETTLING_NANOS;
     boolean isStatic = resources.options().managed().isEmpty();
     this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;
-    this.statistics = new StatisticsReader(groups.values(), services, health, certificate);
+    this.statistics =
+        new StatisticsReader(
+            new GroupTotals(
+                groups, changes.subscribe("statistics").withProgress().dependingOn(facts)),
+            services,
+            health,
+            certificate);
   }
 
   private List<Health.Problem> warnings() {
     return Stream.of(
             time.warnings(),
             certificate.warnings(),
-            groupWarnings(ReadOnlyGroup::versionWarning),
-            groupWarnings(group -> group.life().warning()),
-            groupWarnings(group -> group.life().dispute().describe()),
-            groupWarnings(group -> group.hangs() ? HANGS : null),
-            groupWarnings(witnessLog::warning),
+            groupWarnings(),
             diskWarnings(),
             logWarnings(),
             backlogWarnings())
@@ -158,9 +197,21 @@ public final class NodeMonitors {
                 + " messages are only held or slow, wait"));
   }
 
-  private List<Health.Problem> groupWarnings(Function<ReadOnlyGroup, @Nullable String> check) {
+  private boolean hasWarning(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    return group != null && groupChecks.stream().anyMatch(check -> check.apply(group) != null);
+  }
+
+  private List<Health.Problem> groupWarnings() {
+    List<ReadOnlyGroup> listed =
+        withWarnings.nextRound().stream().map(groups::get).filter(Objects::nonNull).toList();
+    return groupChecks.stream().flatMap(check -> groupWarnings(listed, check).stream()).toList();
+  }
+
+  private static List<Health.Problem> groupWarnings(
+      List<ReadOnlyGroup> listed, Function<ReadOnlyGroup, @Nullable String> check) {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    for (ReadOnlyGroup group : groups) {
+    for (ReadOnlyGroup group : listed) {
       String warning = check.apply(group);
       if (warning != null) {
         found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
@@ -184,7 +235,7 @@ public final class NodeMonitors {
   }
 
   private long countMembers() {
-    return groups.stream()
+    return groups.values().stream()
         .flatMap(group -> group.membership().members().stream())
         .map(Member::nodeId)
         .distinct()

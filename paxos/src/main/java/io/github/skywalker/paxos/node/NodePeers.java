@@ -67,11 +67,11 @@ public final class NodePeers {
   /**
    * Opens the network.
    *
-   * @param groups a view of the groups that will be open on the node
+   * @param open a view of the groups that will be open on the node
    */
-  public NodePeers(NodeResources resources, Collection<Group> groups) throws IOException {
-    this.hosted =
-        new PeerGroups(resources.options().lease().toNanos(), resources.changes()::publish);
+  public NodePeers(NodeResources resources, OpenGroups open) throws IOException {
+    Collection<Group> groups = open.values();
+    this.hosted = new PeerGroups(resources.options().lease().toNanos(), resources.changes());
     NodeOptions options = resources.options();
     NodeStorage storage = resources.storage();
     Loops loops = resources.loops();
@@ -99,7 +99,12 @@ public final class NodePeers {
     try {
       this.directory =
           new PeerDirectory(
-              options.self(), network, options.heartbeatPeriod().toNanos(), learnPeriod);
+              options.self(),
+              network,
+              options.heartbeatPeriod().toNanos(),
+              learnPeriod,
+              resources.changes(),
+              open.readOnly());
       this.formatUpgrade =
           new FormatUpgrade(
               resources,

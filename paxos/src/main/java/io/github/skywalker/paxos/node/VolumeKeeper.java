@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.life.LifeEvent;
@@ -19,6 +20,7 @@ import io.github.skywalker.paxos.space.GroupUsage;
 import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.paxos.space.Measurement;
 import io.github.skywalker.paxos.space.Order;
+import io.github.skywalker.paxos.space.UsageSums;
 import io.github.skywalker.paxos.space.VolumePlan;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
@@ -26,7 +28,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +49,14 @@ final class VolumeKeeper {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeKeeper.class);
 
+  /** The purposes of a measurement of a group. Each one needs more than the one before. */
+  private enum Detail {
+    SUMS,
+    ORDERS,
+    /** Reads from the disk. */
+    REVIEW
+  }
+
   private final NodeResources resources;
   private final Member self;
   private final LogStore store;
@@ -55,6 +68,8 @@ final class VolumeKeeper {
   private final CheckpointTurns turns;
   private final VolumePlan plan;
   private final MachineShare share;
+  private final UsageSums sums = new UsageSums();
+  private final Tally<GroupUsage> tally;
 
   /** The newest batch of the log at the last division, if that is settled; otherwise -1. */
   private long settledAtBatch = -1;
@@ -89,6 +104,24 @@ final class VolumeKeeper {
             ? new MachineShare()
             : resources.world().machineShare(options.dataDirectory());
     this.reviewAt = clock.nanos();
+    this.tally =
+        resources
+            .changes()
+            .subscribe("volume")
+            .withProgress()
+            .tally(
+                id -> usage(id, Detail.SUMS),
+                new Tally.Sums<>() {
+                  @Override
+                  public void count(int group, GroupUsage usage, int sign) {
+                    sums.count(usage, sign);
+                  }
+
+                  @Override
+                  public boolean isMoving(GroupUsage usage) {
+                    return usage.isBusy();
+                  }
+                });
   }
 
   /** Returns the warning about a full disk; empty if it is not full. Thread: any. */
@@ -112,13 +145,15 @@ final class VolumeKeeper {
   void afterBeat() {
     if (!hasBegun) {
       hasBegun = true;
+      tally.update();
       divide(false, Set.of());
       settledAtBatch = -1;
     }
   }
 
-  /** Called periodically. An idle node with enough space does not visit its groups. */
+  /** Called periodically. A node with enough space visits only the groups that have changed. */
   void check(boolean logLacksSpace) {
+    tally.update();
     Set<Integer> toClean = store.groupsToClean();
     boolean isActive =
         store.isDiskNearlyFull()
@@ -149,15 +184,20 @@ final class VolumeKeeper {
 
   private void divide(boolean logLacksSpace, Set<Integer> toClean) {
     long batch = store.newestBatch();
+    boolean isNearlyFull = store.isDiskNearlyFull();
+    boolean isShort = isNearlyFull || logLacksSpace || isFull();
+    List<GroupUsage> usages =
+        usages(isShort ? groups.keySet() : new TreeSet<>(toClean), Detail.ORDERS);
     Demands demands =
         new Demands(
             clock.nanos(),
-            store.isDiskNearlyFull(),
+            isNearlyFull,
             logLacksSpace,
             toClean,
             transfers.arrivingBytes(),
             transfers.lacksRoom(clock.nanos()),
-            usages(false));
+            isShort ? UsageSums.of(usages) : sums,
+            usages);
     Division division;
     synchronized (plan) {
       division = plan.divide(demands);
@@ -177,6 +217,12 @@ final class VolumeKeeper {
               + " space is needed, and delete older ones and the part of the log that they cover."
               + " Nodes that lag may then need checkpoints.",
           self);
+    }
+  }
+
+  private boolean isFull() {
+    synchronized (plan) {
+      return plan.isFull();
     }
   }
 
@@ -221,7 +267,7 @@ final class VolumeKeeper {
     if (began - reviewAt < 0) {
       return;
     }
-    List<GroupUsage> usages = usages(true);
+    List<GroupUsage> usages = usages(groups.keySet(), Detail.REVIEW);
     List<Order> orders;
     synchronized (plan) {
       orders = plan.review(disk, usages);
@@ -254,19 +300,19 @@ final class VolumeKeeper {
 
   /* The groups. */
 
-  /** Reads from the disk if {@code withFreeable} is true. */
-  private List<GroupUsage> usages(boolean withFreeable) {
-    List<GroupUsage> all = new ArrayList<>();
-    for (Group group : groups.values()) {
-      GroupCheckpointing parts = group.checkpointing();
-      if (parts != null) {
-        all.add(usage(group, parts.checkpoints(), withFreeable));
-      }
-    }
-    return all;
+  private List<GroupUsage> usages(Set<Integer> ids, Detail detail) {
+    return ids.stream().map(id -> usage(id, detail)).filter(Objects::nonNull).toList();
   }
 
-  private GroupUsage usage(Group group, CheckpointScheduler checkpoints, boolean withFreeable) {
+  private @Nullable GroupUsage usage(int id, Detail detail) {
+    Group group = groups.get(id);
+    GroupCheckpointing parts = group == null ? null : group.checkpointing();
+    if (group == null || parts == null) {
+      return null;
+    }
+    boolean withOrders = detail != Detail.SUMS;
+    boolean withFreeable = detail == Detail.REVIEW;
+    CheckpointScheduler checkpoints = parts.checkpoints();
     CheckpointSpace space = checkpoints.space();
     Applier applier = group.applier();
     boolean hasFiles = applier.storesOwnState();
@@ -278,9 +324,9 @@ final class VolumeKeeper {
             space.linkedBytes(),
             space.eventBytes(),
             space.roomBytes(),
-            space.oldBytes(),
+            withOrders ? space.oldBytes() : 0,
             checkpoints.isRunning(),
-            checkpoints.waitsForLog()),
+            withOrders && checkpoints.waitsForLog()),
         new GroupUsage.Machines(
             hasFiles,
             space.storedBytes(),
@@ -289,7 +335,7 @@ final class VolumeKeeper {
         withFreeable ? freeable(space, applier) : GroupUsage.Freeable.UNKNOWN,
         withFreeable ? applier.feed().events().bytes() : 0,
         group.life().view().needsMachines(),
-        isFull && hasFiles && refusesGrowth(group));
+        withOrders && isFull && hasFiles && refusesGrowth(group));
   }
 
   /** Only a new checkpoint frees the files that the newest one has linked. */
@@ -322,7 +368,10 @@ final class VolumeKeeper {
         case MEASURE_STATE -> requests.add(turn(order, checkpoints, checkpoints::measureState));
         case DROP_OLD -> checkpoints.space().dropOld();
         case DROP_SUSPECT -> checkpoints.space().dropSuspect();
-        case TRIM_EVENTS -> group.applier().trimEvents(order.bytes());
+        case TRIM_EVENTS ->
+            group
+                .applier()
+                .trimEvents(order.bytes(), () -> resources.changes().progressed(order.group()));
         case ASK_FOR_STATE -> group.life().post(new LifeEvent.SpaceNeeded());
       }
     }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
@@ -39,6 +40,7 @@ final class WitnessGroups {
   private final NodeResources resources;
   private final PeerGroups peers;
   private final GroupRegistry registry;
+  private final WorkList reported;
 
   /** The groups that were examined since the start. None is opened twice. */
   private final Set<Integer> seen = new HashSet<>();
@@ -48,6 +50,13 @@ final class WitnessGroups {
     this.resources = services.resources();
     this.peers = peers;
     this.registry = registry;
+    this.reported =
+        resources
+            .changes()
+            .subscribe("witness groups")
+            .over(peers::reportedGroups)
+            .dependingOn(peers::nodes)
+            .list(id -> foundersOfNew(id) != 0);
   }
 
   /** Whether this node is a witness without a catalog. */
@@ -76,16 +85,24 @@ final class WitnessGroups {
     if (!isActive() || resources.storage().directory().finalizedFormat() < FORMAT) {
       return;
     }
-    for (int node : peers.nodes()) {
-      boolean isManaged = peers.find(node, Catalog.GROUP) != null;
-      for (int id : peers.groupsOf(node)) {
-        PeerGroups.Hosted hosted = seen.contains(id) ? null : peers.find(node, id);
-        if (hosted != null && hosted.founders() != 0 && (!isManaged || id < Catalog.GROUP)) {
-          seen.add(id);
-          open(id, hosted.founders());
-        }
+    for (int id : reported.nextRound()) {
+      int founders = foundersOfNew(id);
+      seen.add(id);
+      open(id, founders);
+    }
+  }
+
+  /** Returns the hash of the founders of a static group that is new here; otherwise 0. */
+  private int foundersOfNew(int id) {
+    for (int node : seen.contains(id) ? List.<Integer>of() : peers.nodes()) {
+      PeerGroups.Hosted hosted = peers.find(node, id);
+      if (hosted != null
+          && hosted.founders() != 0
+          && (id < Catalog.GROUP || peers.find(node, Catalog.GROUP) == null)) {
+        return hosted.founders();
       }
     }
+    return 0;
   }
 
   private void open(int id, int foundersHash) {

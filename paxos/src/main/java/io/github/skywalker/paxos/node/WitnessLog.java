@@ -4,6 +4,7 @@ import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.WitnessRetention;
 import io.github.skywalker.paxos.life.Copy;
@@ -16,8 +17,8 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +41,13 @@ final class WitnessLog implements WitnessRetention {
   private final Grants grants;
   private final LogStore store;
   private final Clock clock;
-  private final Collection<ReadOnlyGroup> groups;
+  private final Map<Integer, ReadOnlyGroup> groups;
+  private final WorkList withLackingMembers;
   private final LackingMembers lacking;
   private volatile boolean isOverfull;
 
   WitnessLog(
-      NodeResources resources, PeerGroups peers, Grants grants, Collection<ReadOnlyGroup> groups)
+      NodeResources resources, PeerGroups peers, Grants grants, Map<Integer, ReadOnlyGroup> groups)
       throws IOException {
     this.groups = groups;
     this.lacking = new LackingMembers(resources);
@@ -55,6 +57,13 @@ final class WitnessLog implements WitnessRetention {
     this.grants = grants;
     this.store = resources.storage().log();
     this.clock = resources.clock();
+    this.withLackingMembers =
+        resources
+            .changes()
+            .subscribe("lacking members")
+            .withProgress()
+            .dependingOn(peers::contacts)
+            .list(id -> lackingMembers(id).findAny().isPresent());
   }
 
   /** Compares the size of the log with its limit. Called periodically. */
@@ -65,8 +74,8 @@ final class WitnessLog implements WitnessRetention {
             && !store.groupsToClean().isEmpty();
     if (options.witness() && lacking.isDue(clock.nanos())) {
       SortedSetMultimap<Integer, Integer> found = TreeMultimap.create();
-      for (ReadOnlyGroup group : groups) {
-        lackingMembers(group).forEach(node -> found.put(node, group.id()));
+      for (int id : withLackingMembers.nextRound()) {
+        lackingMembers(id).forEach(node -> found.put(node, id));
       }
       lacking.update(found, node -> peers.bootOf(node) != 0);
     }
@@ -133,6 +142,11 @@ final class WitnessLog implements WitnessRetention {
                     + node
                     + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
         .orElse(null);
+  }
+
+  private Stream<Integer> lackingMembers(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    return group == null ? Stream.empty() : lackingMembers(group);
   }
 
   private Stream<Integer> lackingMembers(ReadOnlyGroup group) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,9 @@ public final class Grants {
       this.lapsed = lapsed;
     }
   }
+
+  /** A grant that is given to one boot of a peer, or held with a stamp. */
+  private record Running(int peer, int boot, GrantStamp stamp, boolean counts) {}
 
   private final int self;
   private final int boot;
@@ -272,23 +276,31 @@ public final class Grants {
   /**
    * Marks the given grants that have run out since the last call.
    *
-   * @return whether there are any
+   * @return the ids of their peers
    */
-  public synchronized boolean lapseGiven(long now) {
-    return lapse(given.values(), now);
+  public synchronized Set<Integer> lapseGiven(long now) {
+    Set<Integer> peers = new TreeSet<>();
+    for (Map.Entry<Integer, Given> each : given.entrySet()) {
+      if (lapse(List.of(each.getValue()), now)) {
+        peers.add(each.getKey());
+      }
+    }
+    return peers;
   }
 
   /**
    * Marks the held grants that have run out since the last call.
    *
-   * @return whether there are any
+   * @return the ids of their peers
    */
-  public synchronized boolean lapseHeld(long now) {
-    boolean any = false;
-    for (List<Held> each : held.values()) {
-      any |= lapse(each, now);
+  public synchronized Set<Integer> lapseHeld(long now) {
+    Set<Integer> peers = new TreeSet<>();
+    for (Map.Entry<Integer, List<Held>> each : held.entrySet()) {
+      if (lapse(each.getValue(), now)) {
+        peers.add(each.getKey());
+      }
     }
-    return any;
+    return peers;
   }
 
   private static boolean lapse(Collection<? extends Timed> grants, long now) {
@@ -362,6 +374,25 @@ public final class Grants {
     }
     Given to = given.get(peer);
     return to != null && to.boot == peerBoot && left(to.until, now) > 0;
+  }
+
+  /** Returns a value that changes when any grant begins or ends, or a witness becomes known. */
+  public synchronized Object running(long now) {
+    noticeSuspension(now);
+    List<Running> all = new ArrayList<>();
+    for (Map.Entry<Integer, Given> each : given.entrySet()) {
+      int peer = each.getKey();
+      all.add(
+          new Running(peer, hears(peer, now) ? each.getValue().boot : 0, GrantStamp.NONE, false));
+    }
+    for (Map.Entry<Integer, List<Held>> each : held.entrySet()) {
+      for (Held grant : each.getValue()) {
+        if (left(grant.until, now) > 0) {
+          all.add(new Running(each.getKey(), 0, grant.stamp, grant.sentNanos - awake > 0));
+        }
+      }
+    }
+    return List.of(all, new TreeSet<>(witnesses));
   }
 
   /** The time until a deadline, which is {@code Long.MIN_VALUE} if there is none. */

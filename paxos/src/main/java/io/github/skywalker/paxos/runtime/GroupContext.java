@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
  * @param loop steps the group
  * @param checkpointLoop writes checkpoints
  * @param callbacks runs the callbacks and listeners of the group in their order
+ * @param progressed tells the controllers of a change that is no step of the core
  */
 public record GroupContext(
     int node,
@@ -23,7 +24,8 @@ public record GroupContext(
     Executor callbacks,
     Clock clock,
     Disk disk,
-    NodeObserver observer) {
+    NodeObserver observer,
+    Runnable progressed) {
 
   /** Whether this replica has no state machines, because it belongs to a witness. */
   public boolean isWitness() {

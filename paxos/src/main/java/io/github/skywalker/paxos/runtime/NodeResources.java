@@ -44,7 +44,7 @@ public final class NodeResources {
    */
   public NodeResources(NodeOptions options, World world, ChangedGroups.Observer ofWork)
       throws IOException {
-    this.changes = new ChangedGroups(ofWork);
+    this.changes = new ChangedGroups(ofWork, world.clock()::nanos);
     this.options = options;
     this.world = world;
     this.loops = new Loops(world, options);
@@ -136,7 +136,8 @@ public final class NodeResources {
         loops.callbacksOfGroup(),
         clock(),
         world.disk(),
-        observer);
+        observer,
+        () -> changes.progressed(group.id()));
   }
 
   /** Closes the log. The future also completes if that fails; the failure is logged. */

@@ -12,6 +12,8 @@ import java.util.Set;
  * @param toClean the groups whose values keep the oldest segments in use, if the log must shrink
  * @param arrivingBytes the size that checkpoints of other nodes will still write
  * @param lacksRoomForState whether the checkpoint of another node was just refused for its size
+ * @param sums the sums over all groups
+ * @param groups all groups while the disk is short of space; otherwise at least those to clean
  */
 public record Demands(
     long nanos,
@@ -20,4 +22,5 @@ public record Demands(
     Set<Integer> toClean,
     long arrivingBytes,
     boolean lacksRoomForState,
+    UsageSums sums,
     List<GroupUsage> groups) {}

@@ -15,6 +15,11 @@ public record GroupUsage(
     boolean needsState,
     boolean refusesGrowth) {
 
+  /** Returns whether the sizes can change although the log is idle. */
+  public boolean isBusy() {
+    return checkpoints.isRunning() || machines.unappliedBytes() > 0;
+  }
+
   /**
    * The checkpoints of a group.
    *

@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.space;
 
-import java.util.List;
-
 /**
  * The files of all machines and feeds of a node, and the space that they need next. Rules C13 and
  * C16.
@@ -34,24 +32,6 @@ record StateFiles(
 
   /** The most that machines are expected to buffer, or to write during a checkpoint. */
   private static final long MAX_LEAD_BYTES = 1 << 30;
-
-  static StateFiles of(List<GroupUsage> all) {
-    long linked = 0;
-    long events = 0;
-    long stored = 0;
-    long unproven = 0;
-    long unapplied = 0;
-    int groups = 0;
-    for (GroupUsage each : all) {
-      linked += each.checkpoints().linkedBytes();
-      events += Math.min(each.checkpoints().linkedBytes(), each.checkpoints().eventBytes());
-      stored += each.machines().storedBytes();
-      unproven += each.machines().unprovenBytes();
-      unapplied += each.machines().unappliedBytes();
-      groups += each.machines().haveFiles() ? 1 : 0;
-    }
-    return new StateFiles(linked, events, stored, unproven, unapplied, groups);
-  }
 
   /** Returns whether the files are large enough to count. */
   boolean exist() {

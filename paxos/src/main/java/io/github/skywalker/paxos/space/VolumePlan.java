@@ -138,10 +138,8 @@ public final class VolumePlan {
   /** Sets the limits of the log, and frees its space. Rules C13, C16. */
   public Division divide(Demands now) {
     List<GroupUsage> groups = now.groups();
-    files = StateFiles.of(groups);
-    roomBytes =
-        groups.stream().mapToLong(each -> each.checkpoints().roomBytes()).max().orElse(0)
-            + files.rewrittenBytes();
+    files = now.sums().files();
+    roomBytes = now.sums().largestRoomBytes() + files.rewrittenBytes();
     long earlyBytes = neededBytes() + files.leadBytes() + now.arrivingBytes();
     long keptBytes =
         files.exist() || now.arrivingBytes() > 0
@@ -159,11 +157,7 @@ public final class VolumePlan {
     }
     cleanLogs(now, orders);
     askForStates(now, orders);
-    boolean isSettled =
-        now.arrivingBytes() == 0
-            && groups.stream()
-                .noneMatch(
-                    each -> each.checkpoints().isRunning() || each.machines().unappliedBytes() > 0);
+    boolean isSettled = now.arrivingBytes() == 0 && !now.sums().isAnyBusy();
     return new Division(
         earlyBytes, keptBytes, now.logLacksSpace() && needsOnlyTheLog(now), isSettled, orders);
   }

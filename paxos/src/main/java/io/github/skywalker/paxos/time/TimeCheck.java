@@ -2,15 +2,16 @@ package io.github.skywalker.paxos.time;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.Timestamp;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ public final class TimeCheck {
 
   private static final Logger log = LoggerFactory.getLogger(TimeCheck.class);
 
-  /** The time between two checks of all groups. */
+  /** The time between two checks of the groups. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** The time after which the log names groups that are still ahead again. */
@@ -35,7 +36,12 @@ public final class TimeCheck {
   private static final String RESET = "run \"skywalker reset-time\", or call control().resetTime";
 
   private final int self;
-  private final Collection<ReadOnlyGroup> groups;
+  private final Map<Integer, ReadOnlyGroup> groups;
+  private final WorkList groupsAhead;
+
+  /** The time of day at the last check of the groups. Guarded by {@link #groupsAhead}. */
+  private long wall;
+
   private final SteadyClock steady;
   private final WallClocks clocks;
   private final Clock clock;
@@ -52,7 +58,8 @@ public final class TimeCheck {
    */
   public TimeCheck(
       int self,
-      Collection<ReadOnlyGroup> groups,
+      Map<Integer, ReadOnlyGroup> groups,
+      ChangedGroups changes,
       SteadyClock steady,
       WallClocks clocks,
       Clock clock) {
@@ -62,6 +69,11 @@ public final class TimeCheck {
     this.clocks = clocks;
     this.clock = clock;
     this.nextCheck = clock.nanos();
+    this.groupsAhead =
+        changes
+            .subscribe("time")
+            .withProgress()
+            .list(id -> leadOf(id) > WallClocks.MAX_STEP_MILLIS);
   }
 
   /** Advances the steady clock, and logs what has changed. Called after each heartbeat. */
@@ -114,16 +126,22 @@ public final class TimeCheck {
                 + RESET));
   }
 
+  private long leadOf(int id) {
+    ReadOnlyGroup group = groups.get(id);
+    return group == null ? 0 : Timestamp.millis(group.view().time()) - wall;
+  }
+
   private Optional<Health.Problem> ahead() {
-    long wall = clock.wallMillis();
-    SortedSet<Integer> ids = new TreeSet<>();
-    long most = 0;
-    for (ReadOnlyGroup group : groups) {
-      long ahead = Timestamp.millis(group.view().time()) - wall;
-      if (ahead > WallClocks.MAX_STEP_MILLIS) {
-        ids.add(group.id());
-        most = Math.max(most, ahead);
+    SortedSet<Integer> ids;
+    long most;
+    synchronized (groupsAhead) {
+      long before = wall;
+      wall = clock.wallMillis();
+      if (wall < before) {
+        groupsAhead.allChanged();
       }
+      ids = groupsAhead.nextRound();
+      most = ids.stream().mapToLong(this::leadOf).max().orElse(0);
     }
     if (ids.isEmpty() || clocks.deviationMillis(clock.nanos(), false) != 0) {
       return Optional.empty(); // If only this node's clock is wrong, ClockWatch reports it.

@@ -106,7 +106,7 @@ final class CheckpointSchedulerTest {
     scheduler =
         new CheckpointScheduler(
             new GroupContext(
-                1, options, loop, loop, Runnable::run, () -> 0, disk, NodeObserver.NONE),
+                1, options, loop, loop, Runnable::run, () -> 0, disk, NodeObserver.NONE, () -> {}),
             kept,
             replica,
             applier,

@@ -7,15 +7,17 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.LogLines;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -34,8 +36,18 @@ final class PeerDirectoryTest {
   private Set<Integer> heardOf = Set.of();
   private int groupsRead;
 
+  private final ChangedGroups changes =
+      new ChangedGroups(
+          new ChangedGroups.Observer() {
+            @Override
+            public void visited(String list, int group) {
+              groupsRead++;
+            }
+          },
+          () -> 0);
+  private final Map<Integer, GroupMembers> open = new HashMap<>();
   private final PeerDirectory directory =
-      new PeerDirectory(member(3), new FakeNetwork(), FIRST, LONGEST);
+      new PeerDirectory(member(3), new FakeNetwork(), FIRST, LONGEST, changes, open);
 
   private final GroupMembers group =
       new GroupMembers() {
@@ -114,7 +126,10 @@ final class PeerDirectoryTest {
   }
 
   private void askForLost(long now) {
-    directory.askForLost(List.of(group), now);
+    if (open.put(7, group) == null) {
+      changes.setOpen(7, true);
+    }
+    directory.askForLost(now);
   }
 
   /** Node 3, the one under test, is no longer a member, and is only connected to node 8. */
@@ -137,32 +152,21 @@ final class PeerDirectoryTest {
 
   @Test
   void groupsAreCheckedOnlyAfterAChangeOrWhileOneHasNoMember() {
-    List<GroupMembers> groups =
-        new AbstractList<>() {
-          @Override
-          public GroupMembers get(int at) {
-            groupsRead++;
-            return group;
-          }
-
-          @Override
-          public int size() {
-            return 1;
-          }
-        };
     directory.connected(member(8));
-    directory.askForLost(groups, 0);
-    directory.askForLost(groups, 1);
-    assertEquals(1, groupsRead);
+    askForLost(0);
+    groupsRead = 0;
+    askForLost(1);
+    assertEquals(0, groupsRead);
     executed = membership(5, 1, 2);
-    directory.groupsChanged();
-    directory.askForLost(groups, 2);
-    directory.askForLost(groups, 2 + FIRST);
+    changes.publish(7);
+    askForLost(2);
+    askForLost(2 + FIRST);
     assertEquals(List.of(8, 8), asked);
     directory.connected(member(2));
-    directory.askForLost(groups, 3 + FIRST);
-    directory.askForLost(groups, 1_000_000);
-    assertEquals(5, groupsRead); // After the change, one more time to find the members.
+    askForLost(3 + FIRST);
+    groupsRead = 0;
+    askForLost(1_000_000);
+    assertEquals(0, groupsRead);
     assertEquals(List.of(8, 8), asked);
   }
 
@@ -171,8 +175,10 @@ final class PeerDirectoryTest {
     loseMembers();
     askForLost(0);
     directory.forget(7);
-    directory.askForLost(List.of(), 1);
-    directory.groupsChanged();
+    open.clear();
+    changes.setOpen(7, false);
+    directory.askForLost(1);
+    changes.publish(7);
     askForLost(2);
     assertEquals(List.of(8, 8), asked);
   }
@@ -263,14 +269,14 @@ final class PeerDirectoryTest {
   @Test
   void theNetworkIsToldTheExecutedAndTheNewestMembers() throws Exception {
     loseMembers();
-    directory.groupsChanged();
+    changes.publish(7);
     askForLost(0);
     assertEquals(List.of(member(1), member(2)), present);
     directory.received(group, 8, news(9, 2, 4));
     askForLost(1);
     assertEquals(List.of(member(1), member(2), member(4)), present);
     executed = membership(12, 4, 6);
-    directory.groupsChanged();
+    changes.publish(7);
     askForLost(2);
     assertEquals(List.of(member(4), member(6)), present);
   }

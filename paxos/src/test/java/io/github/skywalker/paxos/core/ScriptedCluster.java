@@ -130,8 +130,8 @@ final class ScriptedCluster {
       case "beat" -> beat(words.get(0), number(options.getOrDefault("ago", "0")) * MS);
       case "lapse" -> {
         Grants grants = testNode(words).grants();
-        boolean given = grants.lapseGiven(now);
-        if (grants.lapseHeld(now) || given) {
+        boolean given = !grants.lapseGiven(now).isEmpty();
+        if (!grants.lapseHeld(now).isEmpty() || given) {
           testNode(words).step(new Event.GrantsChanged(), now);
         }
       }

@@ -26,7 +26,7 @@ class ChangeRequestsTest {
     var unused =
         new ChangeRequests(
                 new GroupContext(
-                    2, options, loop, loop, Runnable::run, loop, null, NodeObserver.NONE),
+                    2, options, loop, loop, Runnable::run, loop, null, NodeObserver.NONE, () -> {}),
                 boot,
                 null,
                 node -> Optional.empty(),

@@ -88,7 +88,7 @@ class GroupReadsTest {
   private final GroupReads reads =
       new GroupReads(
           new GroupContext(
-              1, options, loop, loop, callbacks::add, () -> now, null, NodeObserver.NONE),
+              1, options, loop, loop, callbacks::add, () -> now, null, NodeObserver.NONE, () -> {}),
           new NodeQuota("read barriers on this node", 100, 0),
           SpillStore.onHeap(),
           applier,

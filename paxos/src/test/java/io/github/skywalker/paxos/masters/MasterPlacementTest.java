@@ -24,7 +24,7 @@ class MasterPlacementTest {
     MasterPlacement placement = new MasterPlacement(members);
     for (int i = 0; i < led.length; i++) {
       for (int group = 0; group < led[i]; group++) {
-        placement.add(i + 1);
+        placement.add(i + 1, 1);
       }
     }
     return placement;

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.monitoring;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Participation;
 import java.util.List;
@@ -12,7 +13,7 @@ class PeerGroupsTest {
 
   @Test
   void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
-    PeerGroups peers = new PeerGroups(1, group -> {});
+    PeerGroups peers = new PeerGroups(1, ChangedGroups.unobserved());
     var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
 
     peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);

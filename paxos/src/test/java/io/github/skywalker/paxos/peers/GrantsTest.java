@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.machine.Ballot;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -104,13 +105,13 @@ class GrantsTest {
   @Test
   void givenGrantsThatRunOutAreReportedOnce() {
     assertEquals(Grants.NEVER, grants.nextLapse());
-    assertFalse(grants.lapseGiven(10));
+    assertEquals(Set.of(), grants.lapseGiven(10));
     grants.give(2, 5, 100);
     grants.give(3, 5, 200);
     assertEquals(100, grants.nextLapse());
-    assertFalse(grants.lapseGiven(99));
-    assertTrue(grants.lapseGiven(100));
-    assertFalse(grants.lapseGiven(100));
+    assertEquals(Set.of(), grants.lapseGiven(99));
+    assertEquals(Set.of(2), grants.lapseGiven(100));
+    assertEquals(Set.of(), grants.lapseGiven(100));
     assertEquals(200, grants.nextLapse());
     grants.give(2, 5, 150);
     assertEquals(150, grants.nextLapse());
@@ -121,13 +122,13 @@ class GrantsTest {
     grants.hold(2, new GrantStamp(1, 0), 10, 110, 10);
     grants.hold(3, new GrantStamp(1, 0), 10, 210, 10);
     assertEquals(110, grants.nextLapse());
-    assertFalse(grants.lapseHeld(109));
-    assertTrue(grants.lapseHeld(110));
-    assertFalse(grants.lapseHeld(110));
+    assertEquals(Set.of(), grants.lapseHeld(109));
+    assertEquals(Set.of(2), grants.lapseHeld(110));
+    assertEquals(Set.of(), grants.lapseHeld(110));
     assertEquals(210, grants.nextLapse());
     grants.hold(2, new GrantStamp(1, 0), 50, 150, 50);
     assertEquals(150, grants.nextLapse());
-    assertFalse(grants.lapseGiven(150), "those held are no grants given");
+    assertEquals(Set.of(), grants.lapseGiven(150), "those held are no grants given");
   }
 
   @Test

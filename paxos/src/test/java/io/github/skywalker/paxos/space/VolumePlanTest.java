@@ -41,7 +41,15 @@ final class VolumePlanTest {
   private Division divide(int second, boolean logLacksSpace, long arriving, GroupUsage... groups) {
     long nanos = Duration.ofSeconds(second).toNanos();
     return plan.divide(
-        new Demands(nanos, true, logLacksSpace, Set.of(), arriving * MIB, false, List.of(groups)));
+        new Demands(
+            nanos,
+            true,
+            logLacksSpace,
+            Set.of(),
+            arriving * MIB,
+            false,
+            UsageSums.of(List.of(groups)),
+            List.of(groups)));
   }
 
   private List<Order> review(long free, GroupUsage... groups) {
@@ -107,7 +115,8 @@ final class VolumePlanTest {
   }
 
   private boolean lends(Set<Integer> toClean, List<GroupUsage> groups) {
-    return plan.divide(new Demands(0, true, true, toClean, 0, false, groups)).lendsReserve();
+    return plan.divide(new Demands(0, true, true, toClean, 0, false, UsageSums.of(groups), groups))
+        .lendsReserve();
   }
 
   @Test

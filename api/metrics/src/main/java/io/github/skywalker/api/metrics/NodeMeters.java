@@ -297,7 +297,7 @@ final class NodeMeters {
             description + "; NaN in a static cluster",
             node -> {
               try {
-                return value.applyAsDouble(node, node.control().catalog().layout());
+                return value.applyAsDouble(node, node.control().catalog().overview());
               } catch (NodeException notManaged) {
                 return Double.NaN;
               }

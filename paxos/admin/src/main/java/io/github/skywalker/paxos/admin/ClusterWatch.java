@@ -1,13 +1,14 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.admin.History.Figures;
-import io.github.skywalker.paxos.operations.LayoutRows;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ final class ClusterWatch {
   /** The time between two samples while somebody looks at the page. */
   private static final long PERIOD_MILLIS = 2_000;
 
-  /** Otherwise, only one of so many samples is taken, since each reads the state of all groups. */
+  /** Otherwise, only one of so many samples is taken. */
   private static final int UNWATCHED_PERIODS = 5;
 
   /** The page counts as watched for this time after each request. */
@@ -130,7 +131,8 @@ final class ClusterWatch {
   private void update(List<Answer> answers) {
     List<NodeReport> reports = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
-    Layout layout = LayoutRows.of(node).map(LayoutRows::layout).orElse(null);
+    Catalog catalog = catalog();
+    Layout layout = catalog == null ? null : catalog.overview();
     if (layout != null) {
       problems.addAll(Problem.of(layout));
     }
@@ -160,8 +162,16 @@ final class ClusterWatch {
         answers.stream()
             .map(answer -> json(answer, figures.get(answer.node.nodeId()), layout))
             .toList());
-    state.put("feeds", FeedTables.json(reports, layout));
+    state.put("feeds", FeedTables.json(reports, catalog));
     latest = state;
+  }
+
+  private @Nullable Catalog catalog() {
+    try {
+      return node.control().catalog();
+    } catch (NodeException notManaged) {
+      return null;
+    }
   }
 
   /** Whether the problems of a managed cluster already name a node. */

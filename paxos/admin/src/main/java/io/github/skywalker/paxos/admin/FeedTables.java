@@ -1,12 +1,13 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedStatistics;
 import io.github.skywalker.api.FeedStatistics.Backlog;
 import io.github.skywalker.api.FeedStatistics.Lag;
-import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of the page for named consumers and unanswered messages. */
@@ -14,7 +15,7 @@ final class FeedTables {
   private FeedTables() {}
 
   /** Returns the worst entry that any node reports for each name. */
-  static Map<String, Object> json(List<NodeReport> reports, @Nullable Layout layout) {
+  static Map<String, Object> json(List<NodeReport> reports, @Nullable Catalog catalog) {
     List<FeedStatistics> nodes =
         reports.stream().map(report -> report.statistics().feeds()).toList();
     // Sums would count each replica, so the page has none.
@@ -29,43 +30,40 @@ final class FeedTables {
         "consumers",
             merged.consumers().stream()
                 .limit(FeedStatistics.MAX_REPORTED)
-                .map(lag -> json(lag, layout))
+                .map(lag -> json(lag, catalog))
                 .toList(),
         "targets",
             merged.targets().stream()
                 .limit(FeedStatistics.MAX_REPORTED)
-                .map(backlog -> json(backlog, layout))
+                .map(backlog -> json(backlog, catalog))
                 .toList());
   }
 
-  private static Map<String, Object> json(Lag lag, @Nullable Layout layout) {
+  private static Map<String, Object> json(Lag lag, @Nullable Catalog catalog) {
     return Map.of(
         "name",
         lag.consumer(),
         "group",
-        name(lag.group(), layout),
+        name(lag.group(), catalog),
         "count",
         lag.events(),
         "deleted",
         lag.deleted());
   }
 
-  private static Map<String, Object> json(Backlog backlog, @Nullable Layout layout) {
+  private static Map<String, Object> json(Backlog backlog, @Nullable Catalog catalog) {
     return Map.of(
         "name",
         backlog.target(),
         "group",
-        name(backlog.group(), layout),
+        name(backlog.group(), catalog),
         "count",
         backlog.messages());
   }
 
-  private static String name(int id, @Nullable Layout layout) {
-    List<Layout.Group> groups = layout == null ? List.of() : layout.groups();
-    return groups.stream()
-        .filter(group -> group.id() == id)
-        .map(Layout.Group::name)
-        .findAny()
+  private static String name(int id, @Nullable Catalog catalog) {
+    return Optional.ofNullable(catalog)
+        .flatMap(known -> known.nameOf(id))
         .orElse(Integer.toString(id));
   }
 }

@@ -9,6 +9,7 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.OfflineExecution;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.proto.CatalogCopy;
@@ -184,7 +185,8 @@ public final class CatalogImages {
 
   /** Executes the values after the checkpoint of a copy, and returns the resulting catalog. */
   public static CatalogImage replay(CatalogCopy copy, List<Value> values) throws IOException {
-    CatalogMachine machine = new CatalogMachine(0, new ReadOnlyDisk(), () -> {}, group -> {});
+    CatalogMachine machine =
+        new CatalogMachine(0, new ReadOnlyDisk(), () -> {}, ChangedGroups.unobserved());
     BuiltInState state =
         new BuiltInState(
             Membership.founding(

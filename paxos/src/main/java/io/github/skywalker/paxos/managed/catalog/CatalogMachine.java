@@ -5,6 +5,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogResult;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
 
 /** The state machine of the catalog. Thread: apply loop, unless a method says otherwise. */
 public final class CatalogMachine implements StateMachine, Checkpoint {
@@ -26,9 +26,10 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   private final int self;
   private final Disk disk;
   private final Runnable changed;
-  private final IntConsumer changedRows;
+  private final ChangedGroups rows;
   private volatile CatalogState state;
   private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong edits = new AtomicLong();
   private final AtomicLong reports = new AtomicLong();
   private volatile boolean isSealed = true;
 
@@ -36,10 +37,10 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
    * Creates the machine of a node that has not joined a cluster, with an empty state.
    *
    * @param changed called when {@link #changes} has risen
-   * @param changedRows is told each group that was added, changed or deleted
+   * @param rows is told each group that was added, changed or deleted
    */
-  public CatalogMachine(int self, Disk disk, Runnable changed, IntConsumer changedRows) {
-    this.changedRows = changedRows;
+  public CatalogMachine(int self, Disk disk, Runnable changed, ChangedGroups rows) {
+    this.rows = rows;
     this.self = self;
     this.disk = disk;
     this.changed = changed;
@@ -54,9 +55,9 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   /** Sets the state. Thread: apply loop, or any before the group is opened. */
   void load(CatalogImage image) {
     CatalogState former = state;
-    state = new CatalogState(self, image);
-    former.groupIds().forEach(changedRows::accept);
-    state.publishChanges(changedRows);
+    state = new CatalogState(self, image, rows::scanned);
+    former.groupIds().forEach(rows::publish);
+    state.publishChanges(rows::publish);
   }
 
   /** Thread: any. */
@@ -67,6 +68,11 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   /** A number that rises with each change, except for reports of sizes. Thread: any. */
   public long changes() {
     return changes.get();
+  }
+
+  /** Like {@link #changes}, without creations of groups and plans without effect. Thread: any. */
+  public long edits() {
+    return edits.get();
   }
 
   /** A number that rises with each report of sizes. Thread: any. */
@@ -86,12 +92,15 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
   public byte[] execute(Execution execution) throws IOException {
     CatalogCommand command = CatalogCommand.parseFrom(execution.value());
     CatalogResult result = new CatalogCommands(state).execute(command);
-    state.publishChanges(changedRows);
+    state.publishChanges(rows::publish);
     if (command.hasSizes()) {
       reports.incrementAndGet();
       return result.toByteArray();
     }
     isSealed = command.hasPlan() && command.getPlan().getSerializedSize() == 0;
+    if (!isSealed && !command.hasCreate()) {
+      edits.incrementAndGet();
+    }
     changes.incrementAndGet();
     changed.run();
     return result.toByteArray();
@@ -123,6 +132,7 @@ public final class CatalogMachine implements StateMachine, Checkpoint {
       throw new IOException(directory + " lacks the file " + FILE);
     }
     load(CatalogImage.parseFrom(bytes));
+    edits.incrementAndGet();
     changes.incrementAndGet();
     changed.run();
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import com.google.common.collect.Collections2;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.peers.MemberRoles;
@@ -59,6 +60,10 @@ public final class CatalogState {
   private final Map<String, Integer> groupsByType = new ConcurrentHashMap<>();
   private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
 
+  /** For each node, the size of the groups in which it is a member. */
+  private final Map<Integer, Long> bytes = new ConcurrentHashMap<>();
+
+  private final IntConsumer scanned;
   private final CatalogConsumers consumers;
   private volatile int nextGroup;
   private volatile boolean isPaused;
@@ -67,6 +72,12 @@ public final class CatalogState {
   private final Set<Integer> unpublished = new TreeSet<>();
 
   public CatalogState(int self, CatalogImage image) {
+    this(self, image, group -> {});
+  }
+
+  /** Creates a state that reports each group which an iteration of {@link #groups} returns. */
+  CatalogState(int self, CatalogImage image, IntConsumer scanned) {
+    this.scanned = scanned;
     this.self = self;
     image.getNodesList().forEach(this::put);
     image.getGroupsList().forEach(this::put);
@@ -150,6 +161,10 @@ public final class CatalogState {
     return replicas.getOrDefault(node, 0);
   }
 
+  long bytesOn(int node) {
+    return bytes.getOrDefault(node, 0L);
+  }
+
   public void put(CatalogNode node) {
     nodes.put(node.getMember().getNode(), node);
   }
@@ -167,7 +182,12 @@ public final class CatalogState {
 
   /** Returns all groups, with the catalog itself. */
   public Collection<CatalogGroup> groups() {
-    return groups.values();
+    return Collections2.transform(
+        groups.values(),
+        group -> {
+          scanned.accept(group.getId());
+          return group;
+        });
   }
 
   /** Returns a view of the ids of all groups. */
@@ -246,7 +266,7 @@ public final class CatalogState {
     return failing.stream().map(groups::get).filter(Objects::nonNull);
   }
 
-  int nextGroup() {
+  public int nextGroup() {
     return nextGroup;
   }
 
@@ -271,6 +291,8 @@ public final class CatalogState {
   public void put(CatalogGroup group) {
     CatalogGroup before = groups.put(group.getId(), group);
     unpublished.add(group.getId());
+    countBytes(group, 1);
+    countBytes(before, -1);
     if (before == null) {
       groupsByType.merge(group.getType(), 1, Integer::sum);
     }
@@ -305,7 +327,9 @@ public final class CatalogState {
     unpublished.add(group.getId());
     failing.remove(group.getId());
     group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
-    count(groups.remove(group.getId()), -1);
+    CatalogGroup removed = groups.remove(group.getId());
+    count(removed, -1);
+    countBytes(removed, -1);
     groupsByType.computeIfPresent(group.getType(), (type, count) -> count == 1 ? null : count - 1);
     own.remove(group.getId());
   }
@@ -322,6 +346,14 @@ public final class CatalogState {
         Invariant.check(count >= 0, "The catalog counts on node %d %d replicas", node, count);
       }
       replicas.merge(group.getMove().getTo(), change, Integer::sum);
+    }
+  }
+
+  private void countBytes(@Nullable CatalogGroup group, int sign) {
+    if (group != null && group.hasSize()) {
+      group
+          .getMembersList()
+          .forEach(node -> bytes.merge(node, sign * group.getSize().getBytes(), Long::sum));
     }
   }
 

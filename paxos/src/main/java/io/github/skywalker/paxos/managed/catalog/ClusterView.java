@@ -7,7 +7,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
-import io.github.skywalker.paxos.controllers.WorkList;
+import io.github.skywalker.paxos.controllers.Subscription;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.Remainder;
@@ -27,7 +27,6 @@ import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +73,9 @@ public final class ClusterView {
     return groups.getUnlessClosed(group);
   }
 
-  /** Creates the list of a controller of managed groups; see {@link ChangedGroups#newList}. */
-  public WorkList newWorkList(String name, IntPredicate hasWork) {
-    return changes.newList(name, () -> catalog().groupIds(), hasWork);
+  /** Begins to describe the list of a controller that covers all groups of the catalog. */
+  public Subscription subscribe(String name) {
+    return changes.subscribe(name).over(() -> catalog().groupIds());
   }
 
   /** Whether a node is this one, or is connected and was heard from within the lease. */

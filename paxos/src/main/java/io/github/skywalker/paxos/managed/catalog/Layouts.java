@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import com.google.common.base.Suppliers;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.managed.placement.DiskLoad;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.proto.CatalogGroup;
@@ -8,12 +11,14 @@ import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.DiskUse;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Describes the cluster for users. Thread: any. */
@@ -21,21 +26,58 @@ public final class Layouts {
   /** The most groups that get a note on missing room. */
   private static final int MAX_NOTES = 5;
 
-  private Layouts() {}
+  private final ClusterView view;
+  private final WorkList unsettled;
 
-  public static Layout of(
-      String clusterId, ClusterView view, List<String> notes, List<Layout.RoundTrip> roundTrips) {
+  public Layouts(ClusterView view) {
+    this.view = view;
+    this.unsettled =
+        view.subscribe("overview")
+            .dependingOn(() -> List.of(stayingNodes(), view.works(view.self())))
+            .list(this::isUnsettled);
+  }
+
+  private List<Integer> stayingNodes() {
+    return view.runningNodes()
+        .filter(Placement.Site::stays)
+        .map(node -> node.getMember().getNode())
+        .toList();
+  }
+
+  private boolean isUnsettled(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null
+        && (id == Catalog.GROUP
+            || row.hasMove()
+            || row.getMembersCount() < row.getReplicas()
+            || !row.getMembersList().stream().allMatch(node -> staysAndVotes(node, id)));
+  }
+
+  private boolean staysAndVotes(int node, int group) {
+    CatalogNode row = view.catalog().node(node);
+    return row != null && Placement.Site.stays(row) && view.replica(node, group).isVoting();
+  }
+
+  /** Returns the groups of {@link Catalog#overview}. */
+  public List<CatalogGroup> unsettled() {
     CatalogState state = view.catalog();
-    Map<Integer, Long> bytes = new HashMap<>();
-    for (CatalogGroup group : state.groups()) {
-      group
-          .getMembersList()
-          .forEach(node -> bytes.merge(node, group.getSize().getBytes(), Long::sum));
-    }
+    return unsettled.nextRound().stream()
+        .map(id -> state.group(id))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Describes all nodes, and some groups. */
+  public Layout of(
+      String clusterId,
+      Collection<CatalogGroup> groups,
+      List<String> notes,
+      List<Layout.RoundTrip> roundTrips) {
+    CatalogState state = view.catalog();
     List<Layout.Host> nodes =
         state
             .nodes()
-            .map(node -> host(view, node, bytes.getOrDefault(node.getMember().getNode(), 0L)))
+            .map(node -> host(view, node, state.bytesOn(node.getMember().getNode())))
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
@@ -50,7 +92,7 @@ public final class Layouts {
     return new Layout(
         clusterId,
         nodes,
-        state.groups().stream().map(group -> group(view, group, active)).toList(),
+        groups.stream().map(group -> group(view, group, active)).toList(),
         state.isPaused(),
         notes,
         roundTrips);
@@ -110,17 +152,14 @@ public final class Layouts {
   }
 
   /** Names the full nodes, and those that lack room for a group which needs another member. */
-  public static Stream<String> notesOnSpace(ClusterView view) {
+  public Stream<String> notesOnSpace(Collection<CatalogGroup> groups) {
     CatalogState state = view.catalog();
-    List<Integer> usable =
-        view.runningNodes()
-            .filter(Placement.Site::stays)
-            .map(node -> node.getMember().getNode())
-            .toList();
+    List<Integer> usable = stayingNodes();
     Set<Integer> staying = Set.copyOf(usable);
-    Map<Integer, DiskLoad> disks = DiskLoad.of(state.allNodes(), state.groups());
+    Supplier<Map<Integer, DiskLoad>> disks =
+        Suppliers.memoize(() -> DiskLoad.of(state.allNodes(), state.groups()));
     Stream<String> waiting =
-        state.groups().stream()
+        groups.stream()
             .filter(group -> group.hasSize() && !group.hasMove())
             .filter(
                 group ->
@@ -128,7 +167,7 @@ public final class Layouts {
                         < group.getReplicas())
             .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
             .limit(MAX_NOTES)
-            .flatMap(group -> nodesWithoutRoom(state, group, usable, disks));
+            .flatMap(group -> nodesWithoutRoom(state, group, usable, disks.get()));
     return Stream.concat(fullNodes(state), waiting);
   }
 

@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -11,7 +13,9 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.GroupSize;
 import io.github.skywalker.proto.SizeReport;
-import java.util.Set;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +31,26 @@ public final class SizeReports {
   /** Smaller changes of a group are reported only on a disk of less than a gibibyte. */
   private static final long TINY_BYTES = 1 << 20;
 
+  /**
+   * A group on this node.
+   *
+   * @param reportedBytes its peak size in the catalog
+   * @param news the size to report; null if the catalog has it, or another node leads
+   */
+  private record Share(long reportedBytes, @Nullable GroupSize news) {}
+
   private final ClusterView view;
   private final HostedGroups groups;
   private final Tasks tasks;
   private final CatalogAccess catalog;
   private final long periodNanos;
+  private final Tally<Share> shares;
+  private final SortedMap<Integer, Share> withNews = new TreeMap<>();
+  private long reportedBytes;
+
+  /** The largest change of a group that is not reported. */
+  private long tinyBytes = TINY_BYTES;
+
   private @Nullable Long checkedAt;
 
   public SizeReports(
@@ -45,6 +64,34 @@ public final class SizeReports {
     this.tasks = tasks;
     this.catalog = catalog;
     this.periodNanos = 2 * options.lease().toNanos();
+    this.shares =
+        view.subscribe("sizes")
+            .withProgress()
+            .dependingOn(() -> tinyBytes)
+            .tally(this::shareOf, this::count);
+  }
+
+  private void count(int group, Share share, int sign) {
+    reportedBytes += sign * share.reportedBytes;
+    if (share.news != null) {
+      var unused = sign > 0 ? withNews.put(group, share) : withNews.remove(group);
+    }
+  }
+
+  private @Nullable Share shareOf(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    if (row == null
+        || id == Catalog.GROUP
+        || row.getMove().getTo() == view.self()
+        || view.isWitness(view.self())
+        || !groups.contains(id)) {
+      return null;
+    }
+    GroupSize size = sizeIfLeading(id);
+    boolean isNews = size != null && isNewer(size, row.getSize()) && differs(size, row.getSize());
+    return isNews || row.hasSize()
+        ? new Share(row.getSize().getPeakBytes(), isNews ? size : null)
+        : null;
   }
 
   /** Takes a new measurement of the disk, and sends a report if one is due. */
@@ -62,7 +109,7 @@ public final class SizeReports {
       return; // Sizes have no effect without any capacity.
     }
     checkedAt = now;
-    SizeReport report = collect(state, measurement);
+    SizeReport report = collect(measurement);
     if (report.getGroupsCount() > 0 || !row.hasDisk() || differs(report.getDisk(), row.getDisk())) {
       tasks.run(
           Tasks.SIZES,
@@ -73,21 +120,18 @@ public final class SizeReports {
     }
   }
 
-  private SizeReport collect(CatalogState state, DiskUse disk) {
+  private SizeReport collect(DiskUse disk) {
+    tinyBytes =
+        disk.getCapacityBytes() == 0
+            ? TINY_BYTES
+            : Math.min(TINY_BYTES, disk.getCapacityBytes() >> 10);
+    shares.update();
     SizeReport.Builder report = SizeReport.newBuilder().setNode(view.self());
-    long held = 0;
-    for (int id : view.isWitness(view.self()) ? Set.<Integer>of() : groups.present()) {
-      CatalogGroup row = state.group(id);
-      if (row == null || id == Catalog.GROUP || row.getMove().getTo() == view.self()) {
-        continue;
-      }
-      GroupSize size = report.getGroupsCount() < MAX_GROUPS ? sizeIfLeading(id) : null;
-      if (size != null && isNewer(size, row.getSize()) && differs(size, row.getSize(), disk)) {
-        report.addGroups(size);
-        held += size.getPeakBytes();
-      } else {
-        held += row.getSize().getPeakBytes();
-      }
+    long held = reportedBytes;
+    for (Share share : Iterables.limit(withNews.values(), MAX_GROUPS)) {
+      GroupSize size = Objects.requireNonNull(share.news);
+      report.addGroups(size);
+      held += size.getPeakBytes() - share.reportedBytes;
     }
     return report.setDisk(disk.toBuilder().setHeldBytes(held)).build();
   }
@@ -121,15 +165,12 @@ public final class SizeReports {
         : size.getCheckpoint() > known.getCheckpoint();
   }
 
-  private static boolean differs(GroupSize size, GroupSize known, DiskUse disk) {
-    long tiny =
-        disk.getCapacityBytes() == 0
-            ? TINY_BYTES
-            : Math.min(TINY_BYTES, disk.getCapacityBytes() >> 10);
+  private boolean differs(GroupSize size, GroupSize known) {
     boolean isFirstCheckpoint =
         known.getBytes() > 0 && known.getCheckpoint() == 0 && size.getCheckpoint() > 0;
     return isFirstCheckpoint
-        || Math.abs(size.getBytes() - known.getBytes()) > Math.max(tiny, known.getBytes() / 16);
+        || Math.abs(size.getBytes() - known.getBytes())
+            > Math.max(tinyBytes, known.getBytes() / 16);
   }
 
   private static boolean differs(DiskUse disk, DiskUse known) {

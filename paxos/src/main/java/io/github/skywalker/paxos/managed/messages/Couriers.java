@@ -67,7 +67,7 @@ public final class Couriers {
     this.catalog = catalog;
     this.holds = holds;
     this.calls = calls;
-    this.due = view.newWorkList("couriers", this::isDue);
+    this.due = view.subscribe("couriers").list(this::isDue);
     this.budget =
         new DeliveryBudget(
             Math.max(MIN_BUDGET_BYTES, resources.options().maxBacklogBytes() / BACKLOG_PARTS));

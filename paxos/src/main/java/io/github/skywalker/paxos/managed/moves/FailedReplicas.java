@@ -51,7 +51,7 @@ public final class FailedReplicas {
     this.view = view;
     this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
     this.periodNanos = options.lease().toNanos() / 2;
-    this.lackingVotes = view.newWorkList("failed replicas", this::lacksVote);
+    this.lackingVotes = view.subscribe("failed replicas").list(this::lacksVote);
   }
 
   void clear() {

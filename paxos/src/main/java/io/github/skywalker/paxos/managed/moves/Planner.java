@@ -16,10 +16,13 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -52,11 +55,20 @@ public final class Planner {
   private List<Placement.Site> settledSites = List.of();
 
   private long settledChanges = -1;
+  private long settledEdits;
   private long settledReports;
+
+  /** The groups from this id on were created after the last check. */
+  private int firstNewGroup;
+
+  private long checkedAt;
   private long plannedAt;
 
   /** Whether the last plan has depended on replicas that do not vote, or on versions. */
   private boolean isIncomplete;
+
+  /** The groups in which the present plan has found a replica that does not vote. */
+  private final Set<Integer> lackingVotes = new TreeSet<>();
 
   public Planner(
       NodeOptions options,
@@ -93,30 +105,74 @@ public final class Planner {
     }
     timeouts.noteProgress(view.catalog(), view::positionOfTarget, now);
     long changes = machine.changes();
+    long edits = machine.edits();
     boolean hasNewSizes = machine.reports() != settledReports || !sites.equals(settledSites);
-    boolean isSettled =
+    boolean hasOnlyCreations =
         !failed.check(now)
             && !isIncomplete
             && !held.haveChanged()
-            && changes == settledChanges
+            && edits == settledEdits
             && withoutFigures(sites).equals(withoutFigures(settledSites))
             && (!hasNewSizes || now - plannedAt < reportPauseNanos)
             && !pins.isDue(now)
             && !timeouts.isDue(now);
-    if (isSettled
+    if ((hasOnlyCreations && changes == settledChanges && machine.isSealed())
         || tasks.isBusy(Tasks.PLAN)
-        || (settledChanges >= 0 && now - plannedAt < pauseNanos)) {
+        || (settledChanges >= 0 && now - checkedAt < pauseNanos)) {
       return;
     }
-    plannedAt = now;
+    checkedAt = now;
     settledChanges = changes;
-    settledReports = machine.reports();
-    CatalogPlan plan = plan(sites, now);
-    if (plan.getSerializedSize() == 0 && machine.isSealed()) {
-      settledSites = sites;
-      return;
+    settledEdits = edits;
+    CatalogState state = view.catalog();
+    Collection<CatalogGroup> created = state.groupsFrom(firstNewGroup);
+    firstNewGroup = state.nextGroup();
+    CatalogPlan plan = CatalogPlan.getDefaultInstance();
+    if (!hasOnlyCreations || !needNoMoves(created, sites)) {
+      plannedAt = now;
+      settledReports = machine.reports();
+      plan = plan(sites, now);
+      settledSites = plan.getSerializedSize() == 0 ? sites : List.of();
     }
-    settledSites = List.of();
+    if (plan.getSerializedSize() > 0 || !machine.isSealed()) {
+      submit(plan);
+    }
+  }
+
+  /**
+   * Whether some groups cause no move, neither their own nor one for balance, once all their
+   * members vote. False if only a plan for the whole cluster can tell.
+   */
+  private boolean needNoMoves(Collection<CatalogGroup> groups, List<Placement.Site> sites) {
+    return groups.isEmpty()
+        || (sites.stream().allMatch(Placement.Site::takesReplicas)
+            && haveEvenLoads(sites, true)
+            && haveEvenLoads(sites, false)
+            && groups.stream().allMatch(group -> needsNoMove(group, sites)));
+  }
+
+  private boolean needsNoMove(CatalogGroup group, List<Placement.Site> sites) {
+    return group.getId() != Catalog.GROUP
+        && !group.hasMove()
+        && !group.hasSize()
+        && group.getFailedCount() == 0
+        && Placement.plan(
+                sites, List.of(group), any -> true, (node, id) -> true, timeouts, maxMovesPerNode)
+            .isEmpty();
+  }
+
+  private boolean haveEvenLoads(List<Placement.Site> sites, boolean ofWitnesses) {
+    CatalogState state = view.catalog();
+    CatalogGroup own = Objects.requireNonNull(state.group(Catalog.GROUP));
+    List<Integer> loads =
+        sites.stream()
+            .filter(site -> site.isWitness() == ofWitnesses)
+            .map(site -> state.replicasOn(site.id()) - (CatalogState.holds(own, site.id()) ? 1 : 0))
+            .toList();
+    return loads.isEmpty() || Collections.max(loads) - Collections.min(loads) < 2;
+  }
+
+  private void submit(CatalogPlan plan) {
     for (ReplicaFailure replica : plan.getReplicasList()) {
       if (replica.getHasFailed()) {
         log.warn(
@@ -158,6 +214,7 @@ public final class Planner {
             .collect(Collectors.toSet());
     List<CatalogGroup> groups = List.copyOf(state.groups());
     isIncomplete = false;
+    lackingVotes.clear();
     timeouts.update(state, now);
     versions.update();
     held.update(
@@ -208,6 +265,11 @@ public final class Planner {
       }
       isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
     }
+    // No change of the catalog tells when these replicas vote.
+    isIncomplete |=
+        !needNoMoves(
+            lackingVotes.stream().map(id -> state.group(id)).filter(Objects::nonNull).toList(),
+            sites);
     return plan.build();
   }
 
@@ -231,7 +293,9 @@ public final class Planner {
     @Override
     public boolean votes(int node, int group) {
       boolean votes = view.replica(node, group).isVoting();
-      isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
+      if (!votes && view.isUp(node)) {
+        lackingVotes.add(group);
+      }
       return votes;
     }
 
@@ -250,7 +314,9 @@ public final class Planner {
 
   private boolean canChange(CatalogGroup group) {
     boolean hasMajority = view.hasMajority(group);
-    isIncomplete |= !hasMajority;
+    if (!hasMajority) {
+      lackingVotes.add(group.getId());
+    }
     return hasMajority;
   }
 }

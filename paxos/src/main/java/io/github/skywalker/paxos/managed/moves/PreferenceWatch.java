@@ -45,7 +45,7 @@ public final class PreferenceWatch {
     this.leaseNanos = leaseNanos;
     this.balancer = balancer;
     this.outdated =
-        view.newWorkList("preferences", id -> hasPreference(id) != withPreference.contains(id));
+        view.subscribe("preferences").list(id -> hasPreference(id) != withPreference.contains(id));
   }
 
   /**

@@ -1,9 +1,15 @@
 package io.github.skywalker.paxos.managed.moves;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.paxos.controllers.Tally;
+import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NodeMachines;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
@@ -20,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the nodes whose machines are too old for a group. A node cannot know the versions of a type
@@ -33,6 +40,9 @@ public final class TypeVersions {
   /** A type in one process of another node. */
   private record Place(int node, int boot, String type) {}
 
+  /** The versions that a group on this node has reached. */
+  private record Reached(String type, MachineVersions versions) {}
+
   private final ClusterView view;
   private final PeerGroups peers;
 
@@ -42,11 +52,26 @@ public final class TypeVersions {
   /** The known versions on other nodes, by machine id. */
   private final Map<Place, Map<Integer, Integer>> others = new HashMap<>();
 
+  private final Multiset<Reached> reached = HashMultiset.create();
+  private final Tally<Reached> reachedTally;
+  private final WorkList tooNew;
+
   private volatile boolean hasOwnVersions;
 
   public TypeVersions(ClusterView view, PeerGroups peers) {
     this.view = view;
     this.peers = peers;
+    this.reachedTally =
+        view.subscribe("reached versions")
+            .withProgress()
+            .tally(
+                this::reachedIn,
+                (id, share, sign) -> reached.setCount(share, reached.count(share) + sign));
+    this.tooNew =
+        view.subscribe("groups that are too new")
+            .withProgress()
+            .dependingOn(() -> Map.copyOf(Maps.transformValues(own, Map::copyOf)))
+            .list(this::isTooNew);
   }
 
   /** Whether any machine in the cluster is known to have a version. Thread: any. */
@@ -91,14 +116,23 @@ public final class TypeVersions {
   }
 
   private MachineVersions reachedHere(String type) {
-    MachineVersions highest = MachineVersions.NONE;
-    for (int id : view.catalog().own()) {
-      CatalogGroup row = view.catalog().group(id);
-      if (row != null && row.getType().equals(type)) {
-        highest = highest.max(reportOf(view.self(), id).reached());
-      }
-    }
-    return highest;
+    reachedTally.update();
+    return reached.elementSet().stream()
+        .filter(each -> each.type.equals(type))
+        .map(Reached::versions)
+        .reduce(MachineVersions.NONE, MachineVersions::max);
+  }
+
+  private @Nullable Reached reachedIn(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row == null || !CatalogState.holds(row, view.self())
+        ? null
+        : new Reached(row.getType(), reportOf(view.self(), id).reached());
+  }
+
+  private boolean isTooNew(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null && isTooOld(view.self(), row);
   }
 
   /** Notes the versions of the replicas on other nodes. */
@@ -170,8 +204,9 @@ public final class TypeVersions {
       return List.of();
     }
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    for (CatalogGroup row : view.catalog().groups()) {
-      if (isTooOld(view.self(), row)) {
+    for (int id : tooNew.nextRound()) {
+      CatalogGroup row = view.catalog().group(id);
+      if (row != null) {
         found.computeIfAbsent(row.getType(), type -> new TreeSet<>()).add(row.getId());
       }
     }

@@ -107,7 +107,7 @@ public final class LocalReplicas {
     this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
-    this.unsettled = view.newWorkList("replicas", this::isUnsettled);
+    this.unsettled = view.subscribe("replicas").list(this::isUnsettled);
     groups.present().forEach(unsettled::changed);
   }
 

@@ -1,0 +1,66 @@
+package io.github.skywalker.paxos.controllers;
+
+import java.util.NavigableSet;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the groups and the changes that one controller follows. Immutable. */
+public final class Subscription {
+  final ChangedGroups changes;
+  final String name;
+  final Supplier<NavigableSet<Integer>> all;
+  final boolean followsProgress;
+  final Supplier<?> facts;
+
+  Subscription(
+      ChangedGroups changes,
+      String name,
+      Supplier<NavigableSet<Integer>> all,
+      boolean followsProgress,
+      Supplier<?> facts) {
+    this.changes = changes;
+    this.name = name;
+    this.all = all;
+    this.followsProgress = followsProgress;
+    this.facts = facts;
+  }
+
+  /** Covers other groups than the open ones. The supplier returns a view of their ids. */
+  public Subscription over(Supplier<NavigableSet<Integer>> groups) {
+    return new Subscription(changes, name, groups, followsProgress, facts);
+  }
+
+  /** Also follows {@link ChangedGroups#progressed}. */
+  public Subscription withProgress() {
+    return new Subscription(changes, name, all, true, facts);
+  }
+
+  /**
+   * Names facts of the whole node that can cause work in any group. Each round reads them, and
+   * examines all groups if they do not equal those of the round before.
+   */
+  public Subscription dependingOn(Supplier<?> ofNode) {
+    return new Subscription(changes, name, all, followsProgress, ofNode);
+  }
+
+  /**
+   * Creates a list. Its first round examines all groups.
+   *
+   * @param hasWork has no effects. Each change that can make it true must be published, or be
+   *     passed to {@link WorkList#changed}.
+   */
+  public WorkList list(IntPredicate hasWork) {
+    return changes.add(this, hasWork);
+  }
+
+  /**
+   * Creates a tally.
+   *
+   * @param read returns the present share of a group, or null if it has none. It has no effects.
+   */
+  public <T> Tally<T> tally(IntFunction<@Nullable T> read, Tally.Sums<T> sums) {
+    return new Tally<>(this, read, sums);
+  }
+}

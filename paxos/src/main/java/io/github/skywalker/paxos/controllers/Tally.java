@@ -1,0 +1,71 @@
+package io.github.skywalker.paxos.controllers;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps sums over all groups up to date. It stores the share of each group, and reads it again only
+ * after a change. Not thread-safe.
+ *
+ * @param <T> an immutable share with {@code equals}
+ */
+public final class Tally<T> {
+
+  /** The sums of the shares. */
+  public interface Sums<T> {
+    /** Adds a share if the sign is 1, and takes it away again if the sign is -1. */
+    void count(int group, T share, int sign);
+
+    /** Whether a share can change without a publication, so that each update must read it. */
+    default boolean isMoving(T share) {
+      return false;
+    }
+  }
+
+  private final IntFunction<@Nullable T> read;
+  private final Sums<T> sums;
+  private final WorkList outdated;
+  private final Map<Integer, T> shares = new HashMap<>();
+
+  Tally(Subscription subscription, IntFunction<@Nullable T> read, Sums<T> sums) {
+    this.read = read;
+    this.sums = sums;
+    this.outdated = subscription.list(id -> !Objects.equals(read.apply(id), shares.get(id)));
+  }
+
+  /** See {@link WorkList#changed}. Thread: any. */
+  public void changed(int group) {
+    outdated.changed(group);
+  }
+
+  /** Brings the sums up to date. Returns the groups whose shares are moving. */
+  public SortedSet<Integer> update() {
+    return outdated.nextRound(this::renew);
+  }
+
+  /** Returns the share of a group at the last update; null if it had none. */
+  public @Nullable T shareOf(int group) {
+    return shares.get(group);
+  }
+
+  private boolean renew(int group) {
+    T present = read.apply(group);
+    T before = shares.get(group);
+    if (!Objects.equals(present, before)) {
+      if (before != null) {
+        sums.count(group, before, -1);
+      }
+      if (present == null) {
+        shares.remove(group);
+      } else {
+        shares.put(group, present);
+        sums.count(group, present, 1);
+      }
+    }
+    return present != null && sums.isMoving(present);
+  }
+}

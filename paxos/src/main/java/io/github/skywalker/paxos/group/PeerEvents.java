@@ -1,0 +1,159 @@
+package io.github.skywalker.paxos.group;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Sets;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Passes an event of a peer to the replicas that know this peer: as a member, as the owner of a
+ * ballot, or from a message. It wakes them in slices, so that requests run in between.
+ *
+ * <p>Thread: any.
+ */
+public final class PeerEvents {
+
+  /** The most replicas that one slice visits. */
+  static final int SLICE = 128;
+
+  static final long PAUSE_NANOS = 1_000_000;
+
+  /** Is listed in place of the members of a replica that does not know them yet. */
+  static final int ANY_PEER = 0;
+
+  /** Stands for an event that concerns each replica. */
+  public static final int ALL_PEERS = -1;
+
+  /** A replica, as far as the events of peers concern it. */
+  interface Subscriber {
+    GroupView view();
+
+    void grantsChanged();
+
+    void post(Event event);
+  }
+
+  private enum Kind {
+    CONNECTED,
+    GIVEN,
+    HELD,
+    GONE
+  }
+
+  private record Cause(Kind kind, int peer) {}
+
+  private final RunLoop loop;
+  private final Clock clock;
+
+  /* Guarded by this. */
+  private final Map<Integer, Set<Subscriber>> byPeer = new TreeMap<>();
+
+  /** The events whose first slice has not run. A repetition of such an event is dropped. */
+  private final Set<Cause> waiting = new LinkedHashSet<>();
+
+  /** The rest of the wake-ups for the present event. */
+  private Iterator<Runnable> rest = Collections.emptyIterator();
+
+  private boolean isPaused;
+
+  public PeerEvents(RunLoop loop, Clock clock) {
+    this.loop = loop;
+    this.clock = clock;
+  }
+
+  /** Lets a replica get the events of a peer, or of {@link #ANY_PEER}. */
+  synchronized void subscribe(int peer, Subscriber replica) {
+    byPeer.computeIfAbsent(peer, none -> new LinkedHashSet<>()).add(replica);
+  }
+
+  synchronized void unsubscribe(int peer, Subscriber replica) {
+    byPeer.computeIfPresent(peer, (id, all) -> all.remove(replica) && all.isEmpty() ? null : all);
+  }
+
+  /** A peer was connected, so messages over the former connection may be lost. */
+  public void connected(int peer) {
+    add(new Cause(Kind.CONNECTED, peer));
+  }
+
+  /** The grant of this node to a peer has begun or ended. Its groups may contend now. */
+  public void givenGrantChanged(int peer) {
+    add(new Cause(Kind.GIVEN, peer));
+  }
+
+  /** A grant of a peer to this node has begun or ended. Only leaders and candidates use it. */
+  public void heldGrantChanged(int peer) {
+    add(new Cause(Kind.HELD, peer));
+  }
+
+  /** The connection to a peer has stayed closed for long enough to fail over. Rule F1. */
+  public void gone(int peer) {
+    add(new Cause(Kind.GONE, peer));
+  }
+
+  private void add(Cause cause) {
+    List<Runnable> slice;
+    synchronized (this) {
+      waiting.add(cause);
+      slice = isPaused ? List.of() : nextSlice();
+    }
+    slice.forEach(Runnable::run);
+  }
+
+  private void resume() {
+    List<Runnable> slice;
+    synchronized (this) {
+      slice = nextSlice();
+    }
+    slice.forEach(Runnable::run);
+  }
+
+  private List<Runnable> nextSlice() {
+    List<Runnable> slice = new ArrayList<>();
+    while (slice.size() < SLICE && (rest.hasNext() || !waiting.isEmpty())) {
+      if (rest.hasNext()) {
+        slice.add(rest.next());
+      } else {
+        Cause next = waiting.iterator().next();
+        waiting.remove(next);
+        rest = Iterators.transform(concernedBy(next.peer), replica -> () -> wake(replica, next));
+      }
+    }
+    isPaused = slice.size() == SLICE;
+    if (isPaused) {
+      loop.at(clock.nanos() + PAUSE_NANOS, this::resume);
+    } else {
+      rest = Collections.emptyIterator(); // Frees the replicas that are closed later.
+    }
+    return slice;
+  }
+
+  private Iterator<Subscriber> concernedBy(int peer) {
+    if (peer == ALL_PEERS) {
+      return byPeer.values().stream().flatMap(Set::stream).distinct().toList().iterator();
+    }
+    return Sets.union(byPeer.getOrDefault(peer, Set.of()), byPeer.getOrDefault(ANY_PEER, Set.of()))
+        .stream()
+        .toList()
+        .iterator();
+  }
+
+  private static void wake(Subscriber replica, Cause cause) {
+    if (cause.kind == Kind.CONNECTED) {
+      replica.post(new Event.Connected(cause.peer));
+    } else if (cause.kind == Kind.GIVEN
+        || (cause.kind == Kind.HELD
+            ? replica.view().leadsOrContends()
+            : replica.view().promised().node() == cause.peer)) {
+      replica.grantsChanged();
+    }
+  }
+}
