@@ -220,7 +220,9 @@ public final class PaxosNode implements Node {
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
     LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
     this.feeds =
-        managed != null ? managed.feeds() : StaticFeeds.of(resources, groups::getUnlessClosed);
+        managed != null
+            ? managed.requests().feeds()
+            : StaticFeeds.of(resources, groups::getUnlessClosed);
     this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, feeds, local::end);
 
     this.control =
@@ -274,14 +276,14 @@ public final class PaxosNode implements Node {
             nodeGroups.balancer::prefer,
             this::predatesFormat4);
     peers.router.handle(
-        (node, boot, message) -> layer.receivedFromNode(node, message),
+        (node, boot, message) -> layer.messages().receivedFromNode(node, message),
         MessageCase.REQUESTS,
         MessageCase.REPLIES,
         MessageCase.SURVEY,
         MessageCase.SURVEY_ANSWER);
-    peers.router.listen(peer -> {}, layer::disconnected);
-    peers.admission.serve(layer);
-    nodeGroups.monitors.health.setManaged(layer);
+    peers.router.listen(peer -> {}, layer.messages()::disconnected);
+    peers.admission.serve(layer.messages());
+    nodeGroups.monitors.health.setManaged(layer.health());
     layer.start();
     return layer;
   }
@@ -346,7 +348,7 @@ public final class PaxosNode implements Node {
       throw new IllegalStateException(
           "Only managed groups have names. Set NodeOptions.managed, or call the group by its id");
     }
-    return managed.group(name);
+    return managed.requests().group(name);
   }
 
   @Override
@@ -354,8 +356,8 @@ public final class PaxosNode implements Node {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(how, "options");
     Objects.requireNonNull(callback, "callback");
-    if (managed != null && managed.isRouted(group) && !groups.isClosed()) {
-      managed.propose(group, value, how, callback);
+    if (managed != null && managed.requests().isRouted(group) && !groups.isClosed()) {
+      managed.requests().propose(group, value, how, callback);
       return;
     }
     if (managed != null && group == Catalog.GROUP) {
@@ -381,8 +383,8 @@ public final class PaxosNode implements Node {
   }
 
   private CompletableFuture<ProposeResult> newFuture(int group) {
-    if (managed != null && managed.isRouted(group)) {
-      return managed.newFuture(group);
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().newFuture(group);
     }
     Group found = groups.get(group);
     return found == null ? new CompletableFuture<>() : found.newFuture();
@@ -435,8 +437,8 @@ public final class PaxosNode implements Node {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     Objects.requireNonNull(question, "question");
     Objects.requireNonNull(consistency, "consistency");
-    if (managed != null && managed.isRouted(group)) {
-      return managed.query(group, machine, question, consistency);
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().query(group, machine, question, consistency);
     }
     Group found = groups.getUnlessClosed(group);
     return found == null

@@ -121,7 +121,7 @@ public final class LocalControl implements NodeControl {
   }
 
   private boolean isManaged(int group) {
-    return managed != null && (group == Catalog.GROUP || managed.isRouted(group));
+    return managed != null && (group == Catalog.GROUP || managed.requests().isRouted(group));
   }
 
   /* Members. */
@@ -297,7 +297,7 @@ public final class LocalControl implements NodeControl {
    * elsewhere.
    */
   int hostOf(int group) {
-    return managed == null ? options.self().nodeId() : managed.hostOf(group);
+    return managed == null ? options.self().nodeId() : managed.requests().hostOf(group);
   }
 
   /* Failed commands. */

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Detects slow user code of one group. It reports machines and callbacks that do not return. If the
  * machines of the master lag or hang, it asks the master to hand over to another member.
  *
- * <p>Thread: heartbeat loop, except {@link #blocked} and {@link #hangs}: any.
+ * <p>Thread: heartbeat loop, except {@link #blocked} : any.
  */
 final class ApplicationWatch {
 
@@ -36,7 +36,9 @@ final class ApplicationWatch {
   private final Proposals proposals;
   private final NodeObserver observer;
   private final Clock clock;
-  private final Group group;
+  private final ReplicaParts parts;
+  private final GroupCopies copies;
+  private final MasterTransfers transfers;
 
   /** When the machines were first seen to lag too far; 0 if they do not. */
   private long behindSince;
@@ -44,15 +46,31 @@ final class ApplicationWatch {
   private boolean isLagLogged;
   private boolean isBlockLogged;
   private boolean isHandOverLogged;
-  private volatile boolean hangs;
 
-  ApplicationWatch(GroupContext context, Group group) {
+  ApplicationWatch(ReplicaParts parts, GroupCopies copies, MasterTransfers transfers) {
+    GroupContext context = parts.context();
+    this.copies = copies;
+    this.transfers = transfers;
     this.options = context.options();
-    this.applier = group.applier();
-    this.proposals = group.proposals();
+    this.applier = parts.applier();
+    this.proposals = parts.proposals();
     this.observer = context.observer();
     this.clock = context.clock();
-    this.group = group;
+    this.parts = parts;
+  }
+
+  /**
+   * Looks for machines and callbacks that do not return. Called with each heartbeat after something
+   * was decided, until it returns false.
+   *
+   * @return whether machines or callbacks still have work, or a delay of theirs is not over
+   */
+  boolean watch() {
+    boolean isDelayed = look();
+    boolean calls = proposals.watch();
+    return isDelayed
+        || calls
+        || (!parts.life().view().isStopped() && applier.appliedUpTo() < parts.view().chosenUpTo());
   }
 
   /**
@@ -60,19 +78,20 @@ final class ApplicationWatch {
    *
    * @return whether it must be called again, because the end of a delay has yet to be noticed
    */
-  boolean look() {
+  private boolean look() {
     long blocked = applier.blockedNanos();
     if (blocked > MAX_DELAY_NANOS) {
       observer.machineBlocked(options.id(), applier.calledMachine(), Duration.ofNanos(blocked));
     }
-    blocked = Math.max(blocked, group.reads().blockedNanos());
-    if (hangs != (blocked > LOG_DELAY_NANOS && !applier.isLoading())) {
-      hangs = !hangs;
+    blocked = Math.max(blocked, parts.reads().blockedNanos());
+    boolean hangs = blocked > LOG_DELAY_NANOS && !applier.isLoading();
+    if (hangs != parts.status().hangs()) {
+      parts.status().setHangs(hangs);
       isHandOverLogged = false;
-      group.announce();
+      parts.announce().run();
     }
     logBlockedCode();
-    if (hangs && blocked > HAND_OVER_NANOS && group.readOnly().leads()) {
+    if (hangs && blocked > HAND_OVER_NANOS && parts.status().leads()) {
       leaveToWorkingMember();
     }
     if (applier.unappliedBytes() <= options.maxUnappliedBytes()) {
@@ -80,22 +99,18 @@ final class ApplicationWatch {
       isLagLogged = false;
     } else if (behindSince == 0) {
       behindSince = clock.nanos();
-    } else if (group.readOnly().leads() && clock.nanos() - behindSince > MAX_DELAY_NANOS) {
+    } else if (parts.status().leads() && clock.nanos() - behindSince > MAX_DELAY_NANOS) {
       behindSince = 0;
       logLag();
-      var unused = group.transferMaster(0); // Repeated after a refusal, if the machines still lag.
+      // Repeated after a refusal, if the machines still lag.
+      transfers.begin(0, result -> {});
     }
     return hangs || isBlockLogged || isLagLogged || behindSince != 0;
   }
 
-  /** Whether a call of a machine has not returned for seconds, unless it loads a checkpoint. */
-  boolean hangs() {
-    return hangs;
-  }
-
   /** Only the master delivers messages and proposes wake-ups. Rule N9. */
   private void leaveToWorkingMember() {
-    int successor = group.copies().workingMember();
+    int successor = copies.workingMember();
     if (successor == 0) {
       return;
     }
@@ -107,7 +122,7 @@ final class ApplicationWatch {
           successor);
     }
     // The next look repeats a hand-over that was refused.
-    group.transferMaster(successor, (ProposeCallback & LibraryCallback) result -> {});
+    transfers.begin(successor, (ProposeCallback & LibraryCallback) result -> {});
   }
 
   /** Logs once that the machines lag, until they have caught up. */
@@ -146,7 +161,7 @@ final class ApplicationWatch {
       int id = applier.calledMachine();
       return Optional.of("machine " + id + " (" + classOf(id) + ")" + hasNotReturned(machine));
     }
-    long read = group.reads().blockedNanos();
+    long read = parts.reads().blockedNanos();
     if (read > nanos) {
       return Optional.of("a query or the function of a read" + hasNotReturned(read));
     }

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Flow;
@@ -42,6 +43,10 @@ public final class CatchUpServer {
   /** Streams that have ended are removed when there are more than this many. */
   private static final int KEPT_STREAMS = 1024;
 
+  /** The replica whose log is read. */
+  record Source(
+      int id, ReplicaStatus status, Applier applier, @Nullable GroupCheckpointing checkpointing) {}
+
   private record Receiver(int group, int node) {}
 
   private final LogStore store;
@@ -81,7 +86,7 @@ public final class CatchUpServer {
   }
 
   /** Answers a request from the log. */
-  synchronized void serve(Group group, int node, long from, long upTo) {
+  synchronized void serve(Source group, int node, long from, long upTo) {
     Receiver to = new Receiver(group.id(), node);
     readLater(group, to, asked(to, from), upTo);
   }
@@ -104,14 +109,14 @@ public final class CatchUpServer {
     return stream;
   }
 
-  private void readLater(Group group, Receiver to, ValueStream stream, long upTo) {
+  private void readLater(Source group, Receiver to, ValueStream stream, long upTo) {
     boolean isWanted = stream.next() <= upTo && stream.room(flow.bulk(to.node)) > 0;
     if (isWanted && reading.put(stream, upTo) == null) {
       pace.execute(() -> readAndSend(group, to, stream));
     }
   }
 
-  private void readAndSend(Group group, Receiver to, ValueStream stream) {
+  private void readAndSend(Source group, Receiver to, ValueStream stream) {
     long from;
     long upTo;
     int room;
@@ -141,7 +146,7 @@ public final class CatchUpServer {
         return; // A later request was answered meanwhile, or has its own task.
       }
       if (!piece.values.isEmpty()) {
-        send(to, stream, piece, upTo, group.view().founding(), group.applier().skips());
+        send(to, stream, piece, upTo, group.status().view().founding(), group.applier().skips());
         readLater(group, to, stream, upTo);
       }
       if (!stream.isEmpty()) {
@@ -154,11 +159,11 @@ public final class CatchUpServer {
     }
   }
 
-  private void read(Group group, long from, long upTo, Piece into) throws IOException {
+  private void read(Source group, long from, long upTo, Piece into) throws IOException {
     for (long instance = from; instance <= upTo && into.bytes < into.maxBytes; instance++) {
       LogRecord record = store.read(group.id(), instance);
       if (record == null
-          || instance <= group.groupLoop().coveredUpTo()
+          || instance <= group.status().coveredUpTo()
           || !into.add(LogRecordCodec.readHeld(record).value())) {
         return;
       }

@@ -38,16 +38,16 @@ public final class FailedCommands {
   private static final Logger log = LoggerFactory.getLogger(FailedCommands.class);
 
   private final GroupContext context;
-  private final Group group;
+  private final ReplicaParts parts;
   private final LifeLoop life;
 
   /** Whether all nodes answer surveys, and know the entry that skips a command. */
   private final boolean hasFormat;
 
-  FailedCommands(GroupContext context, Group group, boolean hasFormat) {
-    this.context = context;
-    this.group = group;
-    this.life = group.life();
+  FailedCommands(ReplicaParts parts, boolean hasFormat) {
+    this.context = parts.context();
+    this.parts = parts;
+    this.life = parts.life();
     this.hasFormat = hasFormat;
   }
 
@@ -70,12 +70,12 @@ public final class FailedCommands {
   }
 
   private void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
-    context.loop().execute(() -> group.survey().ask(then));
+    context.loop().execute(() -> parts.survey().ask(then));
   }
 
   private boolean hasMajorityFailed(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     return ReplicaSurvey.read(answers)
-        .hasMajorityFailed(failure.instance(), context.node(), group.roles().full());
+        .hasMajorityFailed(failure.instance(), context.node(), parts.roles().full());
   }
 
   private String noFailure() {
@@ -83,7 +83,7 @@ public final class FailedCommands {
     return outdated != null
         ? outdated
         : "no machine of group "
-            + group.id()
+            + parts.id()
             + " has failed on node "
             + context.node()
             + ". If one has failed on another node, ask that node";
@@ -91,14 +91,14 @@ public final class FailedCommands {
 
   private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     SortedMap<Integer, Replica> replicas = new TreeMap<>();
-    for (int node : group.roles().full()) {
+    for (int node : parts.roles().full()) {
       replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
     }
     answers.forEach((node, answer) -> replicas.put(node, replica(node, answer, failure)));
     int self = context.node();
     replicas.put(self, new Replica(self, State.FAILED, failure.numbers(), failure.problem()));
     return new FailedCommand(
-        group.id(),
+        parts.id(),
         failure.instance(),
         failure.machine(),
         failure.problem(),
@@ -162,8 +162,8 @@ public final class FailedCommands {
             "a command can be skipped only by nodes with data directories in format 4: finalize the"
                 + " upgrade, and restart the nodes of the group");
       } else {
-        long next = group.view().chosenUpTo() + 1; // Before the survey: Rule K3.
-        group.survey().askBeforeSkip(answers -> decide(failure, answers, next));
+        long next = parts.view().chosenUpTo() + 1; // Before the survey: Rule K3.
+        parts.survey().askBeforeSkip(answers -> decide(failure, answers, next));
       }
     }
 
@@ -172,7 +172,7 @@ public final class FailedCommands {
         return;
       }
       ControlResult refusal = refusal(describe(failure, answers).replicas());
-      GroupView view = group.view();
+      GroupView view = parts.view();
       if (refusal != null) {
         end(refusal.status(), refusal.detail());
       } else if (view.haltReason() != null || !view.membership().contains(context.node())) {
@@ -190,7 +190,7 @@ public final class FailedCommands {
         // The entry could no longer count, and would take the instance that another call needs.
         repeat("other values are chosen in the group");
       } else {
-        group
+        parts
             .proposals()
             .skip(
                 new Skip(instance, command, next),
@@ -220,7 +220,7 @@ public final class FailedCommands {
             Status.NOT_CAUGHT_UP,
             "the nodes " + behind + " have not reached the command yet. Repeat the call later");
       }
-      Membership members = group.view().membership();
+      Membership members = parts.view().membership();
       List<Integer> unknown =
           nodes(
               replicas,
@@ -265,7 +265,7 @@ public final class FailedCommands {
     }
 
     private boolean endIfSkipped() {
-      for (Skip skip : group.applier().skips().all()) {
+      for (Skip skip : parts.applier().skips().all()) {
         if (skip.instance() == instance && skip.command() == command) {
           String done =
               "command "
@@ -274,7 +274,7 @@ public final class FailedCommands {
                   + instance
                   + " is skipped, by instance "
                   + skip.decidedAt();
-          log.warn("Group {}: {}.", group.id(), done);
+          log.warn("Group {}: {}.", parts.id(), done);
           end(Status.OK, done);
           return true;
         }
@@ -306,7 +306,7 @@ public final class FailedCommands {
     ask(
         answers -> {
           MachineFailure failure = life.view().failure();
-          long readable = group.readableUpTo();
+          long readable = parts.readableUpTo();
           if (failure != null
               && readable >= failure.instance()
               && (life.view().isInDispute()
@@ -318,7 +318,7 @@ public final class FailedCommands {
                 new NodeException(
                     Status.UNAVAILABLE,
                     "the machines of group "
-                        + group.id()
+                        + parts.id()
                         + " have stopped on node "
                         + context.node()
                         + ", and other nodes may have a newer state. Use another node");

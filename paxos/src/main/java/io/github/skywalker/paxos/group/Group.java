@@ -1,33 +1,23 @@
 package io.github.skywalker.paxos.group;
 
-import com.google.common.primitives.Longs;
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
-import io.github.skywalker.paxos.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
-import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.checkpoint.LogCleaner;
-import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Life;
 import io.github.skywalker.paxos.life.LifeEffect;
-import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.LifeView;
-import io.github.skywalker.paxos.life.Setup;
 import io.github.skywalker.paxos.life.Situation;
-import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -47,13 +37,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group on one node. It creates the parts of the group, which reach each other through it. The
- * {@link GroupLoop} steps the replica. {@link OutcomeHandler} passes decided values to the
- * machines, and {@link MachineResults} passes their results to the callbacks.
+ * One group on one node. It creates the parts of the group, none of which knows it. The {@link
+ * GroupLoop} steps the replica. {@link OutcomeHandler} passes decided values to the machines, and
+ * {@link MachineResults} passes their results to the callbacks.
  *
  * <p>Thread: any, unless a method says otherwise.
  */
@@ -79,7 +69,9 @@ public final class Group {
   private final GroupCopies copies;
   private final @Nullable RebuildSteps rebuild;
   private final LifeEffects effects;
-  private final OutcomeHandler outcomes;
+  private final ReplicaStatus status;
+  private final ReplicaParts parts;
+  private final MasterTransfers transfers;
   private final @Nullable GroupCheckpoints kept;
 
   /**
@@ -87,6 +79,7 @@ public final class Group {
    *
    * @param kept the checkpoints of the group; null if the node keeps its data in memory only
    * @param skips the skipped commands that the replica has stored
+   * @param onProgress lets the next heartbeat report the group
    */
   Group(
       GroupOptions options,
@@ -94,14 +87,19 @@ public final class Group {
       @Nullable GroupCheckpoints kept,
       Skips skips,
       DisputeState dispute,
-      NodeServices services) {
+      NodeServices services,
+      Consumer<Group> onProgress) {
     NodeResources resources = services.resources();
     LogStore store = resources.storage().log();
     int id = options.id();
     this.context = resources.contextOf(options);
     this.services = services;
     this.kept = kept;
-    this.readOnly = new ReadOnlyGroup(this, context, replica.lease(), store);
+    Runnable announce =
+        () -> {
+          context.progressed().run();
+          onProgress.accept(this);
+        };
     this.newMachines = new NewMachines(context.node(), options);
     this.versions = createVersions();
     this.groupLog =
@@ -114,13 +112,15 @@ public final class Group {
             this::logFailed);
     this.life =
         new LifeLoop(
-            new Life(setup(), skips, dispute),
+            new Life(LifeInputs.setup(context, services), skips, dispute),
             context.loop(),
             this::situation,
             this::carryOut,
             () -> resources.changes().publish(id));
+    this.status = new ReplicaStatus(replica, services.peers().grants(), context.clock(), life);
     this.proposals = createProposals();
-    MachineResults results = new MachineResults(options, services, this, life, proposals);
+    MachineResults results =
+        new MachineResults(options, services, status, life, proposals, this::applier, this::post);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
@@ -139,7 +139,10 @@ public final class Group {
                 () -> services.facts().consumersOf(id)),
             lane,
             context.clock(),
-            this::readFromLog,
+            instance -> {
+              services.probe().readAgain(id, instance);
+              return context.isWitness() ? Value.NOOP : groupLog.read(instance);
+            },
             results);
     applier.skip(skips);
     this.survey = new ReplicaSurvey(context, services, this::view, life, applier);
@@ -150,9 +153,29 @@ public final class Group {
             services.limits().results(),
             applier,
             () -> resources.loops().ofQueries(id),
-            this::announce, // The node watches only the groups that it has announced.
+            announce, // The node watches only the groups that it has announced.
             this::step);
-    this.copies = new GroupCopies(context, services, this);
+    this.checkpointing =
+        kept == null
+            ? null
+            : new CheckpointHooks(context, services, status, life, groupLog, applier, this::post)
+                .create(kept, replica, newMachines, this::logFailed);
+    this.parts =
+        new ReplicaParts(
+            context,
+            services,
+            status,
+            life,
+            groupLog,
+            newMachines,
+            proposals,
+            applier,
+            reads,
+            survey,
+            checkpointing,
+            announce);
+    this.copies = new GroupCopies(parts);
+    this.transfers = new MasterTransfers(context, status, copies, this::post);
     this.changes =
         new ChangeRequests(
             context,
@@ -161,68 +184,21 @@ public final class Group {
             versions::whyTooOld,
             copies::checkOf,
             this::step);
-    this.watch = new ApplicationWatch(context, this);
-    this.checkpointing = kept == null ? null : createCheckpointing(kept, replica);
-    CheckpointScheduler checkpoints = checkpointing == null ? null : checkpointing.checkpoints();
+    this.watch = new ApplicationWatch(parts, copies, transfers);
+    this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, copies, watch);
+    CheckpointScheduler checkpoints = parts.checkpoints();
     replica.setDeliveries(new GroupDeliveries(services, checkpointing));
-    this.outcomes = new OutcomeHandler(context, services.changes(), this, applier, checkpoints);
-    this.groupLoop =
-        new GroupLoop(
-            context, services, replica, life, groupLog, outcomes, checkpoints, this::announce);
+    OutcomeHandler outcomes = new OutcomeHandler(parts, results);
+    this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);
-    this.shutdown =
-        new GroupShutdown(
-            this, context.loop(), results, services.peers().comparison(), lane, machines);
+    this.shutdown = new GroupShutdown(parts, groupLoop, changes, results, lane, machines);
     this.rebuild =
         kept == null || checkpoints == null
             ? null
             : new RebuildSteps(
                 context, services, life, groupLoop, outcomes, shutdown, kept, checkpoints);
     this.effects =
-        new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, this::announce);
-  }
-
-  private Setup setup() {
-    GroupOptions options = context.options();
-    boolean isManaged = services.resources().options().managed().isPresent();
-    return new Setup(
-        options.id(),
-        context.node(),
-        !isManaged || options.id() < Catalog.GROUP
-            ? Setup.Origin.PROGRAM
-            : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
-        options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
-        Applier.canDiscard(options.machines()),
-        options.retryPeriod().toNanos());
-  }
-
-  private Situation situation() {
-    GroupView view = view();
-    long newest = kept == null ? 0 : kept.newest();
-    long deleted = services.resources().storage().log().cleanedUpTo(id());
-    long now = context.clock().nanos();
-    MemberRoles roles = roles();
-    long witnesses =
-        roles.witnesses().stream()
-            .filter(node -> services.peers().grants().hears(node, now))
-            .count();
-    return new Situation(
-        now,
-        kept != null && services.canRepair(),
-        roles.full(),
-        roles.isFull(context.node()) ? view.membership().majority() - (int) witnesses : 0,
-        view.chosenUpTo(),
-        Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
-        newest,
-        view.leads(),
-        checkpointing != null && checkpointing.fetching().isArriving());
-  }
-
-  private void carryOut(LifeEffect effect) {
-    effect.to(effects);
-    if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
-      announce(); // Rule I1.
-    }
+        new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, announce);
   }
 
   private GroupVersions createVersions() {
@@ -245,8 +221,8 @@ public final class Group {
             context.node(),
             context.options(),
             services.limits().proposals(),
-            readOnly::view,
-            readOnly::leads,
+            status::viewForUsers,
+            status::leads,
             () -> applier().unappliedBytes(),
             newMachines,
             versions,
@@ -259,89 +235,17 @@ public final class Group {
         clock,
         context.callbacks(),
         services.results(),
-        new ProposalWakeup(context.loop(), clock, this::takeProposals));
+        new ProposalWakeup(context.loop(), clock, () -> groupLoop().takeProposals()));
   }
 
-  private GroupCheckpointing createCheckpointing(GroupCheckpoints kept, Replica replica) {
-    NodeResources resources = services.resources();
-    CheckpointTransport transport = services.peers().checkpoints();
-    CheckpointPins inUse = new CheckpointPins(context.clock());
-    LogCleaner cleaner =
-        new LogCleaner(
-            context.options(),
-            kept,
-            resources.storage().log(),
-            resources.writer(),
-            this::deletableUpTo,
-            this::cleaned,
-            this::logFailed);
-    return new GroupCheckpointing(
-        new CheckpointScheduler(
-            context,
-            kept,
-            replica,
-            applier,
-            newMachines,
-            cleaner,
-            inUse,
-            new Hint(),
-            life::view,
-            resources.world().seed()),
-        cleaner,
-        transport.sender(
-            kept,
-            inUse,
-            this::damaged,
-            () -> life.view().offersState(),
-            isWitness(),
-            node -> id() != Catalog.GROUP && services.peers().grants().isWitness(node)),
-        transport.fetcher(
-            new FetchingGroup(
-                id(), this::view, this::post, life, this::hasReplayed, services.peers().grants()),
-            kept,
-            context.options().retryPeriod().toNanos()));
+  /* The inputs of the life and the core, for the parts that are created before them. */
+
+  private Situation situation() {
+    return LifeInputs.situation(parts, kept);
   }
 
-  /**
-   * A checkpoint must not take the machines past a command of their own log at which they throw. On
-   * a full disk, they may be unable to execute that log. Rule K2.
-   */
-  private boolean hasReplayed() {
-    return applier.appliedUpTo() >= life.view().replayUpTo()
-        || life.view().isRebuilding()
-        || services.resources().storage().log().isDiskNearlyFull();
-  }
-
-  private final class Hint implements LogHint {
-    @Override
-    public long storedUpTo() {
-      return groupLog.storedUpTo();
-    }
-
-    @Override
-    public void writeSoon() {
-      groupLoop.post(new Event.WriteHint());
-    }
-  }
-
-  /** Machines that lag read from the log, even if a received checkpoint covers the values. */
-  private long deletableUpTo() {
-    long applied = life.view().needsMachines() ? view().chosenUpTo() : applier.appliedUpTo();
-    return isWitness()
-        ? Math.min(applied, services.peers().witnessLog().deletableUpTo(id(), view().membership()))
-        : applied;
-  }
-
-  private void cleaned(long upTo) {
-    services.probe().cleaned(id(), upTo);
-    context.observer().cleaned(id(), upTo);
-    context.progressed().run();
-  }
-
-  /** Reads a decided value again for machines that lag. Thread: apply loop. */
-  private Value readFromLog(long instance) throws IOException {
-    services.probe().readAgain(id(), instance);
-    return isWitness() ? Value.NOOP : groupLog.read(instance);
+  private void carryOut(LifeEffect effect) {
+    effects.carryOut(effect);
   }
 
   private void logFailed(IOException why) {
@@ -356,41 +260,16 @@ public final class Group {
     groupLoop.post(event);
   }
 
-  /** Proposes everything that users have proposed since the last call. Thread: group loop. */
-  void takeProposals() {
-    step(new Event.Propose(proposals.drain()));
-  }
-
-  /** Sends chosen values from the log to a node that lacks them. Thread: group loop. */
-  void serve(int peer, long from, long upTo) {
-    long readable = Math.min(upTo, readableUpTo());
-    if (from <= readable) {
-      services.peers().catchUp().serve(this, peer, from, readable);
-    }
-  }
-
-  /** The instance up to which all chosen values can be read from the log. Thread: group loop. */
-  long readableUpTo() {
-    return groupLog.readableUpTo(view().chosenUpTo());
-  }
-
-  /** Names the full disks of the members, and their contents; empty if there are none. */
-  public String fullDisks() {
-    return services.peers().shortages().disks().describe(view().membership());
-  }
+  /* Access to the parts. */
 
   /** Completes on the group loop, with the last instance for {@link #readChosen}. */
   public CompletableFuture<Long> lastReadable() {
-    return CompletableFuture.supplyAsync(this::readableUpTo, context.loop());
+    return CompletableFuture.supplyAsync(parts::readableUpTo, context.loop());
   }
 
   /** Reads a chosen value that the log holds on disk. */
   public Value readChosen(long instance) throws IOException {
     return groupLog.read(instance);
-  }
-
-  OutcomeHandler outcomes() {
-    return outcomes;
   }
 
   public LifeLoop life() {
@@ -407,7 +286,7 @@ public final class Group {
 
   /** The members, by their roles. */
   public MemberRoles roles() {
-    return services.peers().grants().rolesOf(view().membership());
+    return status.roles();
   }
 
   /**
@@ -430,16 +309,7 @@ public final class Group {
 
   /** Reports a damaged file that the state shares with the checkpoints. */
   public void damaged(ImmutableFileScan.Damage damage) {
-    life.post(new LifeEvent.FaultFound(StateFault.ofFile(damage.file(), damage.problem())));
-  }
-
-  /** Answers the request of another node for a checkpoint. Thread: the loop for transfers. */
-  public void offerCheckpoint(int node, long instance) {
-    GroupCheckpointing parts = checkpointing;
-    if (parts != null && instance > 0 && life.view().offersState()) {
-      parts.sending().offer(node, instance);
-      context.loop().execute(() -> parts.checkpoints().takeFrom(instance));
-    }
+    life.post(CheckpointHooks.faultOf(damage));
   }
 
   public Disputes disputes() {
@@ -447,11 +317,7 @@ public final class Group {
   }
 
   public FailedCommands failedCommands() {
-    return new FailedCommands(context, this, kept != null && services.canRepair());
-  }
-
-  ApplicationWatch applicationWatch() {
-    return watch;
+    return new FailedCommands(parts, kept != null && services.canRepair());
   }
 
   public int id() {
@@ -479,7 +345,7 @@ public final class Group {
 
   /** The state of the replica after its last step. */
   public GroupView view() {
-    return groupLoop.view();
+    return status.view();
   }
 
   /** Returns a future that a callback of this group will complete. Thread: any. */
@@ -516,19 +382,7 @@ public final class Group {
 
   /** Like {@link #transferMaster(int)}; the callback may be a {@link LibraryCallback}. */
   public void transferMaster(int successor, ProposeCallback callback) {
-    List<Integer> hung = roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
-    if (hung.contains(successor) && view().leads()) { // Rule N9.
-      ProposeResult refusal =
-          ProposeResult.of(
-              Status.NOT_CAUGHT_UP, "the machines of node " + successor + " hang or have stopped");
-      Executor executor =
-          callback instanceof LibraryCallback ? context.loop() : context.callbacks();
-      executor.execute(() -> callback.done(refusal));
-      return;
-    }
-    int next = successor == 0 && !hung.isEmpty() ? copies.workingMember() : successor;
-    long deadline = context.clock().nanos() + readOnly.patienceNanos();
-    groupLoop.post(new Event.Retire(callback, next, deadline));
+    transfers.begin(successor, callback);
   }
 
   /** Requests a membership change once; the callback may be a {@link LibraryCallback}. */
@@ -567,30 +421,15 @@ public final class Group {
    * Tells the peers, with the next heartbeat, the {@code chosenUpTo} and whether this node votes.
    */
   public void announce() {
-    context.progressed().run();
-    services.changes().progressed(this);
+    parts.announce().run();
   }
 
-  /**
-   * Looks for machines and callbacks that do not return. Called with each heartbeat after something
-   * was decided, until it returns false.
-   *
-   * @return whether machines or callbacks still have work, or a delay of theirs is not over
-   */
+  /** See {@link ApplicationWatch#watch}. */
   public boolean watch() {
-    boolean isDelayed = watch.look();
-    boolean calls = proposals.watch();
-    return isDelayed
-        || calls
-        || (!life.view().isStopped() && applier.appliedUpTo() < view().chosenUpTo());
+    return watch.watch();
   }
 
   public GroupShutdown shutdown() {
     return shutdown;
-  }
-
-  void endChanges() {
-    changes.end();
-    survey.end();
   }
 }

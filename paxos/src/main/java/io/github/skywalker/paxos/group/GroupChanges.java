@@ -10,10 +10,4 @@ public interface GroupChanges {
 
   /** The group has another master. */
   void masterChanged();
-
-  /**
-   * The group knows more chosen values, or this node has begun or ceased to vote in it: the next
-   * heartbeat tells the peers.
-   */
-  void progressed(Group group);
 }

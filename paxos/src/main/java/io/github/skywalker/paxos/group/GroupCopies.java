@@ -26,23 +26,23 @@ import java.util.stream.Stream;
 public final class GroupCopies {
   private final GroupContext context;
   private final NodeServices services;
-  private final Group group;
+  private final ReplicaParts parts;
 
-  GroupCopies(GroupContext context, NodeServices services, Group group) {
-    this.context = context;
-    this.services = services;
-    this.group = group;
+  GroupCopies(ReplicaParts parts) {
+    this.context = parts.context();
+    this.services = parts.services();
+    this.parts = parts;
   }
 
   /** Returns the replica of this node. */
   public Copy own() {
-    long applied = group.applier().appliedUpTo(); // Counts only if the state is intact afterwards.
-    LifeView life = group.life().view();
-    StateCondition condition = group.isWitness() ? StateCondition.NONE : Copy.conditionOf(life);
-    if (condition == StateCondition.INTACT && group.readOnly().hangs()) {
+    long applied = parts.applier().appliedUpTo(); // Counts only if the state is intact afterwards.
+    LifeView life = parts.life().view();
+    StateCondition condition = parts.isWitness() ? StateCondition.NONE : Copy.conditionOf(life);
+    if (condition == StateCondition.INTACT && parts.status().hangs()) {
       condition = StateCondition.STOPPED;
     }
-    GroupView view = group.view();
+    GroupView view = parts.view();
     MachineFailure failure = life.failure();
     return new Copy(
         context.node(),
@@ -53,7 +53,7 @@ public final class GroupCopies {
   }
 
   private Copy heard(int node) {
-    return node == context.node() ? own() : services.peers().copies().find(node, group.id());
+    return node == context.node() ? own() : services.peers().copies().find(node, parts.id());
   }
 
   /** Returns whether the machines of a replica hang, as far as its node has reported. */
@@ -63,8 +63,8 @@ public final class GroupCopies {
 
   /** Returns the most advanced other member that votes and executes; 0 if there is none. */
   int workingMember() {
-    return group.roles().fullExcept(context.node()).stream()
-        .filter(node -> services.peers().copies().executes(node, group.id()))
+    return parts.roles().fullExcept(context.node()).stream()
+        .filter(node -> services.peers().copies().executes(node, parts.id()))
         .map(this::heard)
         .filter(Copy::votes)
         .max(Comparator.comparingLong(Copy::upTo))
@@ -77,14 +77,14 @@ public final class GroupCopies {
    * the values that are chosen now.
    */
   Supplier<Optional<String>> checkOf(long version, List<MembershipChange> changes) {
-    long needed = group.view().chosenUpTo();
+    long needed = parts.view().chosenUpTo();
     return () -> whyNotChanged(version, changes, needed);
   }
 
   /** An invalid change is left to the leader, which refuses it. */
   private Optional<String> whyNotChanged(
       long version, List<MembershipChange> changes, long needed) {
-    Membership now = group.view().membership();
+    Membership now = parts.view().membership();
     return BuiltInState.apply(now, now.version() + 1, changes)
         .filter(next -> now.version() == version)
         .flatMap(
@@ -97,7 +97,7 @@ public final class GroupCopies {
 
   /** Returns why an operator must not delete this replica, if it is no member. */
   public Optional<String> whyNotDeleted() {
-    Membership now = group.view().membership();
+    Membership now = parts.view().membership();
     return now.contains(context.node())
         ? Optional.empty()
         : whyNotRemoved(List.of(context.node()), now, now.version());
@@ -127,7 +127,7 @@ public final class GroupCopies {
           .loop()
           .execute(
               () ->
-                  group
+                  parts
                       .survey()
                       .ask(
                           () -> all.stream().filter(this::canAnswer).toList(),

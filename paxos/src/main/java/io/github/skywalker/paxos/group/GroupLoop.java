@@ -41,6 +41,8 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   private final RunLoop loop;
   private final Clock clock;
   private final Replica replica;
+  private final ReplicaStatus status;
+  private final Proposals proposals;
   private final LifeLoop life;
   private final ReplicaLog groupLog;
   private final GroupSender sender;
@@ -74,38 +76,28 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   /** Whether the group has returned to this node, and does not vote yet. */
   private boolean returns;
 
-  private volatile long coveredUpTo;
-  private volatile GroupView view;
-
   /**
    * Creates the loop of a group that does not take part yet.
    *
    * @param outcomeHandler receives the outcomes of each step
-   * @param checkpoints takes checkpoints; null if the group is kept in memory only
-   * @param announce tells the peers, with the next heartbeat, whether this node votes in the group
    */
-  GroupLoop(
-      GroupContext context,
-      NodeServices services,
-      Replica replica,
-      LifeLoop life,
-      ReplicaLog groupLog,
-      OutcomeHandler outcomeHandler,
-      @Nullable CheckpointScheduler checkpoints,
-      Runnable announce) {
+  GroupLoop(ReplicaParts parts, Replica replica, OutcomeHandler outcomeHandler) {
+    GroupContext context = parts.context();
+    this.status = parts.status();
+    this.proposals = parts.proposals();
     this.node = context.node();
     this.options = context.options();
-    this.services = services;
+    this.services = parts.services();
     this.loop = context.loop();
     this.clock = context.clock();
     this.replica = replica;
-    this.life = life;
-    this.groupLog = groupLog;
+    this.life = parts.life();
+    this.groupLog = parts.log();
     this.outcomeHandler = outcomeHandler;
-    this.applier = outcomeHandler.applier();
+    this.applier = parts.applier();
     this.writeAhead = applier.storesOwnState() ? new WriteAhead(applier) : null;
-    this.checkpoints = checkpoints;
-    this.announce = announce;
+    this.checkpoints = parts.checkpoints();
+    this.announce = parts.announce();
     this.knownPeers = new KnownPeers(services.peers().events(), this);
     this.trace = MessageTrace.ifEnabled(options.id(), node);
     this.sender =
@@ -117,21 +109,17 @@ public final class GroupLoop implements PeerEvents.Subscriber {
             loop,
             clock,
             trace);
-    this.view = GroupView.of(replica);
   }
 
   /** The state of the group after its last step. Thread: any. */
   @Override
   public GroupView view() {
-    return view;
+    return status.view();
   }
 
-  /**
-   * The last instance that is covered by a checkpoint from another node. The log may hold values up
-   * to there that were never chosen. Thread: any.
-   */
+  /** See {@link ReplicaStatus#coveredUpTo}. Thread: any. */
   long coveredUpTo() {
-    return coveredUpTo;
+    return status.coveredUpTo();
   }
 
   /* The start. */
@@ -159,7 +147,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
    * chosen.
    */
   void cover(long instance) {
-    coveredUpTo = instance;
+    status.setCoveredUpTo(instance);
     groupLog.cover(instance);
   }
 
@@ -221,7 +209,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     fault = found;
     groupLog.stored(replica.chosenUpTo());
     publish();
-    knownPeers.update(view);
+    knownPeers.update(view());
     String why = found != null ? found : replica.damage();
     if (why == null && replica.onlyLearns()) {
       why =
@@ -277,6 +265,11 @@ public final class GroupLoop implements PeerEvents.Subscriber {
             step(new Event.GrantsChanged());
           });
     }
+  }
+
+  /** Proposes everything that users have proposed since the last call. */
+  void takeProposals() {
+    step(new Event.Propose(proposals.drain()));
   }
 
   /** Steps the replica with an event. */
@@ -357,10 +350,10 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     if (trace != null) {
       trace.stepped(event, ready);
     }
-    Phase before = view.phase();
+    Phase before = view().phase();
     publish(); // Before the answers, so that their receivers see the change.
-    if (view.phase() == Phase.PREPARING && before != Phase.PREPARING) {
-      services.resources().observer().preparing(options.id(), view.promised().round());
+    if (view().phase() == Phase.PREPARING && before != Phase.PREPARING) {
+      services.resources().observer().preparing(options.id(), view().promised().round());
     }
     sender.send(ready);
     if (!ready.probes
@@ -379,7 +372,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
       writeAhead.writing(ready, replica.stall() != null);
     }
     if (ready.installedUpTo > 0) {
-      coveredUpTo = ready.installedUpTo; // replica.chosenUpTo() may be higher already.
+      status.setCoveredUpTo(ready.installedUpTo); // replica.chosenUpTo() may be higher already.
       tell(ready);
     }
     if (!ready.writes.isEmpty() || !ready.afterSync.isEmpty()) {
@@ -397,9 +390,9 @@ public final class GroupLoop implements PeerEvents.Subscriber {
 
   /** Takes a new view, and tells the life if the replica has begun or ceased to vote. */
   private void publish() {
-    GroupView before = view;
+    GroupView before = view();
     GroupView now = GroupView.of(replica);
-    view = now;
+    status.setView(now);
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
         || !now.membership().equals(before.membership())

@@ -28,6 +28,7 @@ import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +60,13 @@ public final class GroupOpener {
   private final NodeStorage storage;
   private final LongSupplier tailShare;
   private final NodeServices services;
+  private final Consumer<Group> onProgress;
 
-  public GroupOpener(GroupOptions group, NodeServices services) {
+  /**
+   * Creates an opener whose group calls {@code onProgress} when the next heartbeat must report it.
+   */
+  public GroupOpener(GroupOptions group, NodeServices services, Consumer<Group> onProgress) {
+    this.onProgress = onProgress;
     this.group = group;
     this.node = services.resources().options();
     this.storage = services.resources().storage();
@@ -146,7 +152,7 @@ public final class GroupOpener {
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
     DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
-    Group opened = new Group(group, replica, kept, skips, dispute, services);
+    Group opened = new Group(group, replica, kept, skips, dispute, services, onProgress);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
       opened.applier().resumeFeed(!kept.isLoading() && !kept.isDamaged() && !returns);

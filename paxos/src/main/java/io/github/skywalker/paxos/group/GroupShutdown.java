@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class GroupShutdown {
   private static final Logger log = LoggerFactory.getLogger(GroupShutdown.class);
 
-  private final Group group;
+  private final ReplicaParts parts;
   private final GroupLoop groupLoop;
+  private final ChangeRequests changes;
   private final Applier applier;
   private final @Nullable GroupCheckpointing checkpointing;
   private final RunLoop loop;
@@ -43,19 +44,20 @@ public final class GroupShutdown {
   private boolean isEnding;
 
   GroupShutdown(
-      Group group,
-      RunLoop loop,
+      ReplicaParts parts,
+      GroupLoop groupLoop,
+      ChangeRequests changes,
       MachineResults results,
-      StateComparison comparison,
       Lanes.Lane lane,
       MachineLife life) {
-    this.group = group;
-    this.groupLoop = group.groupLoop();
-    this.applier = group.applier();
-    this.checkpointing = group.checkpointing();
-    this.loop = loop;
+    this.parts = parts;
+    this.groupLoop = groupLoop;
+    this.changes = changes;
+    this.applier = parts.applier();
+    this.checkpointing = parts.checkpointing();
+    this.loop = parts.context().loop();
     this.results = results;
-    this.comparison = comparison;
+    this.comparison = parts.services().peers().comparison();
     this.lane = lane;
     this.life = life;
     life.use(this::stopMachines);
@@ -64,11 +66,6 @@ public final class GroupShutdown {
   /** Whether the files of the group are deleted, or may belong to a later replica. */
   synchronized boolean isRemoved() {
     return isEnding;
-  }
-
-  /** Whether all groups of the node halt, for a reason that the node has logged. */
-  boolean nodeLeaves() {
-    return results.nodeLeaves();
   }
 
   /**
@@ -98,11 +95,11 @@ public final class GroupShutdown {
     return stop(why)
         .thenCompose(
             stopped -> {
-              group.announce();
+              parts.announce().run();
               return endMachines();
             })
         .thenRun(applier.feed()::close)
-        .thenRun(() -> comparison.forget(group.id()));
+        .thenRun(() -> comparison.forget(parts.id()));
   }
 
   private CompletableFuture<Void> stop(String why) {
@@ -110,7 +107,7 @@ public final class GroupShutdown {
     Runnable then = () -> stopped.complete(null);
     loop.execute(
         () -> {
-          group.takeProposals();
+          groupLoop.takeProposals();
           groupLoop.step(new Event.Stop(needsHint()));
           endRequests(why);
           if (checkpointing == null) {
@@ -131,11 +128,11 @@ public final class GroupShutdown {
    * <p>A group that was not started writes nothing: its promise may be unreadable.
    */
   private boolean needsHint() {
-    return group.life().view().hasStarted()
+    return parts.life().view().hasStarted()
         && checkpointing != null
         && (checkpointing.checkpoints().space().linksMuch()
-            || (group.storedUpTo() < group.view().chosenUpTo()
-                && (group.roles().hasWitness()
+            || (parts.log().storedUpTo() < parts.view().chosenUpTo()
+                && (parts.roles().hasWitness()
                     || checkpointing.checkpoints().space().isDiskNearlyFull())));
   }
 
@@ -218,7 +215,7 @@ public final class GroupShutdown {
     } catch (IOException | RuntimeException failed) {
       log.warn(
           "Group {}: its feed cannot be written, so the next start loads a checkpoint: {}",
-          group.id(),
+          parts.id(),
           failed.toString());
     }
   }
@@ -273,9 +270,9 @@ public final class GroupShutdown {
 
   /** Like {@link #drop}, without a step of the replica in between. Thread: group loop. */
   public CompletableFuture<Void> dropNow() {
-    group.takeProposals();
+    groupLoop.takeProposals();
     groupLoop.drop(this::dropped);
-    group.announce();
+    parts.announce().run();
     endRequests("the group was removed");
     if (checkpointing != null) {
       checkpointing.checkpoints().end(() -> {});
@@ -289,7 +286,7 @@ public final class GroupShutdown {
         endMachines()
             .thenRun(
                 () -> { // Until then, a machine may be loading a checkpoint.
-                  comparison.forget(group.id());
+                  comparison.forget(parts.id());
                   if (checkpointing != null) {
                     loop.execute(checkpointing.checkpoints()::drop);
                   }
@@ -300,7 +297,8 @@ public final class GroupShutdown {
   private void endRequests(String why) {
     results.noteStop();
     applier.abandon();
-    group.endChanges();
-    group.reads().end(Status.STOPPED, why);
+    changes.end();
+    parts.survey().end();
+    parts.reads().end(Status.STOPPED, why);
   }
 }

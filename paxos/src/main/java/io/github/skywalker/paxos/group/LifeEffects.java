@@ -56,6 +56,13 @@ final class LifeEffects implements LifeEffect.Handler {
     this.announce = announce;
   }
 
+  void carryOut(LifeEffect effect) {
+    effect.to(this);
+    if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
+      announce.run(); // Rule I1.
+    }
+  }
+
   @Override
   public void changed() {
     String stopReason = life.view().stopReason();

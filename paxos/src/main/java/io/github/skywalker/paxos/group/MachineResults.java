@@ -9,6 +9,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.UnavailableStateException;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
@@ -17,12 +18,15 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.ProcessShortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +42,10 @@ final class MachineResults implements ApplyListener {
   private static final Logger log = LoggerFactory.getLogger(MachineResults.class);
 
   private final GroupOptions options;
-  private final Group group;
+  private final ReplicaStatus status;
+  private final Shortages shortages;
+  private final Supplier<Applier> applier;
+  private final Consumer<Event> core;
   private final LifeLoop life;
   private final Proposals proposals;
   private final Probe probe;
@@ -60,16 +67,22 @@ final class MachineResults implements ApplyListener {
   MachineResults(
       GroupOptions options,
       NodeServices services,
-      Group group,
+      ReplicaStatus status,
       LifeLoop life,
-      Proposals proposals) {
+      Proposals proposals,
+      Supplier<Applier> applier,
+      Consumer<Event> core) {
     this.options = options;
-    this.group = group;
+    this.status = status;
+    this.shortages = services.peers().shortages();
+    this.applier = applier;
+    this.core = core;
     this.life = life;
     this.proposals = proposals;
     this.probe = services.probe();
     this.observer = services.resources().observer();
-    this.stateCapture = new StateCapture(options, services.peers().comparison(), group::view, life);
+    this.stateCapture =
+        new StateCapture(options, services.peers().comparison(), status::view, life);
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -113,7 +126,7 @@ final class MachineResults implements ApplyListener {
   /** A machine refuses a command alike on all replicas, so only the detail can name the cause. */
   private String fullDisks() {
     if (answers.isEmpty()) {
-      fullDisks = group.fullDisks();
+      fullDisks = shortages.disks().describe(status.view().membership());
     }
     return fullDisks;
   }
@@ -160,20 +173,19 @@ final class MachineResults implements ApplyListener {
 
   @Override
   public void lost(Caller caller) {
-    Status status = stopped && !nodeLeaves ? Status.STOPPED : Status.HALTED;
+    Status end = stopped && !nodeLeaves ? Status.STOPPED : Status.HALTED;
     String cause = life.view().stopReason();
     proposals.answer(
         caller,
         ProposeResult.of(
-            status,
-            "decided, but not executed on this node" + (cause == null ? "" : ": " + cause)));
+            end, "decided, but not executed on this node" + (cause == null ? "" : ": " + cause)));
   }
 
   /** Passes the results of one value to the callbacks, in one task. */
   private void passOnAnswers() {
     if (!answers.isEmpty()) {
       // With a backlog, the present task applies more values after this call.
-      proposals.answerAll(answers, !group.applier().hasBacklog());
+      proposals.answerAll(answers, !applier.get().hasBacklog());
       answers = new ArrayList<>(answers.size());
     }
   }
@@ -190,7 +202,7 @@ final class MachineResults implements ApplyListener {
     }
     if (fault != null
         && (UnavailableStateException.isCauseOf(fault) || ProcessShortage.isCauseOf(fault))) {
-      long reached = Math.min(instance, group.applier().reachedUpTo());
+      long reached = Math.min(instance, applier.get().reachedUpTo());
       int machine = options.machines().get(0).machineId();
       life.stepAtOnce(
           new LifeEvent.StateUnavailable(
@@ -238,12 +250,12 @@ final class MachineResults implements ApplyListener {
   public void applied(long instance) {
     passOnAnswers();
     probe.applied(options.id(), instance);
-    stateCapture.applied(instance, group.applier());
+    stateCapture.applied(instance, applier.get());
   }
 
   @Override
   public void wakeUpAt(long instance, long time) {
-    group.groupLoop().post(new Event.WakeUp(instance, time));
+    core.accept(new Event.WakeUp(instance, time));
   }
 
   @Override

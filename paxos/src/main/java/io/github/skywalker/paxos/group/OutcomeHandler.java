@@ -45,8 +45,9 @@ final class OutcomeHandler implements Outcome.Handler {
 
   private final int node;
 
-  private final Group group;
+  private final ReplicaParts parts;
   private final Applier applier;
+  private final MachineResults results;
   private final Executor loop;
   private final Executor callbacks;
   private final NodeObserver observer;
@@ -68,21 +69,18 @@ final class OutcomeHandler implements Outcome.Handler {
   /** The last instance that was decided or installed; 0 before the first one. */
   private long passedUpTo;
 
-  OutcomeHandler(
-      GroupContext context,
-      GroupChanges changes,
-      Group group,
-      Applier applier,
-      @Nullable CheckpointScheduler checkpoints) {
+  OutcomeHandler(ReplicaParts parts, MachineResults results) {
+    GroupContext context = parts.context();
+    this.results = results;
     this.node = context.node();
     this.options = context.options();
-    this.group = group;
-    this.applier = applier;
+    this.parts = parts;
+    this.applier = parts.applier();
     this.loop = context.loop();
     this.callbacks = context.callbacks();
     this.observer = context.observer();
-    this.changes = changes;
-    this.checkpoints = checkpoints;
+    this.changes = parts.services().changes();
+    this.checkpoints = parts.checkpoints();
     this.masterListeners = ofApplication(options.masterListeners());
     this.masterNotices =
         new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
@@ -114,25 +112,25 @@ final class OutcomeHandler implements Outcome.Handler {
         passedUpTo);
     passedUpTo = outcome.instance();
     Value value = outcome.value();
-    if (group.isWitness()) { // Rule W2.
+    if (parts.isWitness()) { // Rule W2.
       applier.add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
     } else {
       // Before the value is added: outdated machines must not execute it.
       learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
       applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
-      group.newMachines().decided(value, outcome.verdicts());
+      parts.newMachines().decided(value, outcome.verdicts());
     }
     if (checkpoints != null) {
       checkpoints.decided(outcome.instance(), value.bytes().length);
     }
     observer.decided(options.id(), outcome.instance(), outcome.verdicts().size());
-    group.announce();
+    parts.announce().run();
   }
 
   private void learn(Skips decisions, long addedUpTo) {
     for (int i = 0; i < decisions.all().size(); i++) {
       Skip skip = decisions.all().get(i);
-      group.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo()));
+      parts.life().step(new LifeEvent.SkipLearned(skip, addedUpTo, applier.heldUpTo()));
     }
   }
 
@@ -144,11 +142,11 @@ final class OutcomeHandler implements Outcome.Handler {
         outcome.instance(),
         passedUpTo);
     passedUpTo = outcome.instance();
-    group.life().step(new LifeEvent.Installed(outcome.instance()));
+    parts.life().step(new LifeEvent.Installed(outcome.instance()));
     Objects.requireNonNull(
             checkpoints, "A checkpoint was installed in a group that is kept in memory only")
         .load(outcome.instance(), outcome.time(), machinesTrusted);
-    group.announce();
+    parts.announce().run();
   }
 
   @Override
@@ -159,7 +157,7 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void ended(Outcome.Ended outcome) {
     ProposeResult result = ProposeResult.of(outcome.status(), outcome.detail());
-    applier.inOrder(() -> group.proposals().answer(outcome.caller(), result));
+    applier.inOrder(() -> parts.proposals().answer(outcome.caller(), result));
   }
 
   @Override
@@ -169,7 +167,7 @@ final class OutcomeHandler implements Outcome.Handler {
             outcome.status(),
             outcome.instance(),
             null,
-            group.view().master().map(Master::member),
+            parts.view().master().map(Master::member),
             outcome.detail());
     Executor executor = outcome.caller() instanceof LibraryCallback ? loop : callbacks;
     executor.execute(() -> outcome.caller().done(result));
@@ -191,10 +189,10 @@ final class OutcomeHandler implements Outcome.Handler {
   void checkMaster() {
     if (!masterListeners.isEmpty()) {
       masterNotices.update(
-          group
-              .readOnly()
+          parts
+              .status()
               .ownMastership()
-              .or(() -> group.view().master().filter(other -> other.member().nodeId() != node)),
+              .or(() -> parts.view().master().filter(other -> other.member().nodeId() != node)),
           toApplication());
     }
   }
@@ -209,7 +207,7 @@ final class OutcomeHandler implements Outcome.Handler {
   /** Replaces the listeners by those of new machines, and tells them the present state. */
   void renewListeners(GroupOptions next) {
     options = next;
-    tellMembership(group.view().membership());
+    tellMembership(parts.view().membership());
     tellLibraryOfMaster();
     masterListeners = ofApplication(next.masterListeners());
     checkMaster();
@@ -219,7 +217,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private void tellLibraryOfMaster() {
     for (MasterListener listener : options.masterListeners()) {
       if (listener instanceof LibraryCallback) {
-        listener.masterChanged(options.id(), group.view().master());
+        listener.masterChanged(options.id(), parts.view().master());
       }
     }
   }
@@ -256,12 +254,17 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void prepared(Outcome.Prepared outcome) {
     observer.prepared(options.id(), outcome.prepared());
-    group.announce(); // Followers get no release, and learn only from heartbeats who leads.
+    parts.announce().run(); // Followers get no release, and learn only from heartbeats who leads.
   }
 
   @Override
   public void serve(Outcome.Serve outcome) {
-    group.serve(outcome.node(), outcome.from(), outcome.upTo());
+    long readable = Math.min(outcome.upTo(), parts.readableUpTo());
+    if (outcome.from() <= readable) {
+      CatchUpServer.Source source =
+          new CatchUpServer.Source(options.id(), parts.status(), applier, parts.checkpointing());
+      parts.services().peers().catchUp().serve(source, outcome.node(), outcome.from(), readable);
+    }
   }
 
   @Override
@@ -277,7 +280,7 @@ final class OutcomeHandler implements Outcome.Handler {
             : "node " + outcome.node() + " holds",
         node,
         node);
-    group.announce(); // Tells the peers that this node does not vote.
+    parts.announce().run(); // Tells the peers that this node does not vote.
     if (checkpoints != null) {
       checkpoints.noteDispute(outcome.instance());
     }
@@ -295,7 +298,7 @@ final class OutcomeHandler implements Outcome.Handler {
         node,
         outcome.instance(),
         outcome.outvoted());
-    group.announce(); // Tells the peers that this node votes again.
+    parts.announce().run(); // Tells the peers that this node votes again.
   }
 
   @Override
@@ -315,14 +318,14 @@ final class OutcomeHandler implements Outcome.Handler {
 
   @Override
   public void halted(Outcome.Halted outcome) {
-    if (group.shutdown().nodeLeaves()) {
+    if (results.nodeLeaves()) {
       log.debug("Group {} halts because node {} halts.", options.id(), node);
     } else {
       log.error("Group {} halts on node {}: {}.", options.id(), node, outcome.reason());
     }
-    group.announce(); // Tells the peers that the group has ended on this node.
-    group.reads().end(Status.HALTED, outcome.reason());
-    if (!group.life().view().hasTold()) {
+    parts.announce().run(); // Tells the peers that the group has ended on this node.
+    parts.reads().end(Status.HALTED, outcome.reason());
+    if (!parts.life().view().hasTold()) {
       tellHalted(outcome.reason());
     }
     applier.abandon(); // Values that are not in memory may never become readable in the log.
@@ -340,7 +343,7 @@ final class OutcomeHandler implements Outcome.Handler {
         options.id(),
         node,
         why);
-    group.announce(); // Tells the peers that this node does not vote.
+    parts.announce().run(); // Tells the peers that this node does not vote.
     tellHalted(why);
   }
 

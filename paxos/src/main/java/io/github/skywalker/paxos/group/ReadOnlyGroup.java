@@ -6,7 +6,6 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.core.Lease;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.peers.MemberRoles;
@@ -26,22 +25,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadOnlyGroup implements GroupMembers {
 
-  private final Group group;
+  private final ReplicaParts parts;
+  private final ReplicaStatus status;
+  private final GroupVersions versions;
+  private final HeartbeatState heartbeats;
+  private final GroupCopies copies;
+  private final ApplicationWatch watch;
   private final int node;
   private final GroupOptions options;
   private final Clock clock;
-  private final Lease lease;
+
   private final LogStore store;
   private final long openedAt;
   private final long deletedAtOpening;
 
-  ReadOnlyGroup(Group group, GroupContext context, Lease lease, LogStore store) {
-    this.group = group;
+  ReadOnlyGroup(
+      ReplicaParts parts,
+      GroupVersions versions,
+      HeartbeatState heartbeats,
+      GroupCopies copies,
+      ApplicationWatch watch) {
+    GroupContext context = parts.context();
+    this.parts = parts;
+    this.status = parts.status();
+    this.versions = versions;
+    this.heartbeats = heartbeats;
+    this.copies = copies;
+    this.watch = watch;
     this.node = context.node();
     this.options = context.options();
     this.clock = context.clock();
-    this.lease = lease;
-    this.store = store;
+
+    this.store = parts.services().resources().storage().log();
     this.openedAt = clock.nanos();
     this.deletedAtOpening = store.cleanedUpTo(options.id());
   }
@@ -53,41 +68,37 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** The state of the core after its last step, with the released phase of {@link #life}. */
   public GroupView view() {
-    GroupView view = group.view();
-    LifeView life = life();
-    return !life.isStopped() || view.phase() == GroupReport.Phase.HALTED
-        ? view
-        : view.halted(String.valueOf(life.reason()));
+    return status.viewForUsers();
   }
 
   /** The state of the core after its last step, whatever the state of the machines. */
   public GroupView coreView() {
-    return group.view();
+    return parts.view();
   }
 
   /** The state of the replica as a whole. */
   public LifeView life() {
-    return group.life().view();
+    return parts.life().view();
   }
 
   /** See {@link GroupCopies#own}. */
   public Copy copy() {
-    return group.copies().own();
+    return copies.own();
   }
 
   /** The members, by their roles. */
   public MemberRoles roles() {
-    return group.roles();
+    return parts.roles();
   }
 
-  /** See {@link Group#isWitness}. */
+  /** Whether this replica has no state machines, because it belongs to a witness. */
   public boolean isWitness() {
-    return group.isWitness();
+    return parts.isWitness();
   }
 
   /** Whether a call of a machine has not returned for seconds. */
   public boolean hangs() {
-    return group.applicationWatch().hangs();
+    return status.hangs();
   }
 
   @Override
@@ -117,45 +128,45 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** Whether a machine needs the time of the group, which has none yet. */
   public boolean awaitsTime() {
-    return group.proposals().awaitsTime();
+    return parts.proposals().awaitsTime();
   }
 
   /** Whether the group has executed no command, and is about to get its first versions. */
   public boolean awaitsVersions() {
-    return group.newMachines().areAllUnused() && group.versions().awaitsFirstRaise();
+    return parts.newMachines().areAllUnused() && versions.awaitsFirstRaise();
   }
 
   /** Whether {@link #awaitsVersions} can become true without a change of the replica. */
   public boolean mayAwaitVersions() {
-    return group.newMachines().areAllUnused() && group.versions().canRise();
+    return parts.newMachines().areAllUnused() && versions.canRise();
   }
 
   /** See {@link GroupVersions#warning}. */
   public @Nullable String versionWarning() {
-    return group.versions().warning();
+    return versions.warning();
   }
 
   /** See {@link HeartbeatState#isStranger}. */
   public boolean isStranger(int peer) {
-    return group.heartbeats().isStranger(peer);
+    return heartbeats.isStranger(peer);
   }
 
   public long appliedUpTo() {
-    return group.applier().appliedUpTo();
+    return parts.applier().appliedUpTo();
   }
 
   /** The state of the feed, as far as this replica has applied the log. */
   public FeedStatus feed() {
-    return group.applier().feed().status();
+    return parts.applier().feed().status();
   }
 
   /** The number of sent messages without a reply, for all targets that have any. */
   public Map<String, Integer> unansweredMessages() {
-    return group.applier().feed().sent().unanswered();
+    return parts.applier().feed().sent().unanswered();
   }
 
   public int pendingProposals() {
-    return group.proposals().pending();
+    return parts.proposals().pending();
   }
 
   /** The last instance that is deleted from the log. */
@@ -170,13 +181,13 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** The instance of the newest checkpoint; 0 if there is none. */
   public long newestCheckpoint() {
-    GroupCheckpointing checkpointing = group.checkpointing();
+    GroupCheckpointing checkpointing = parts.checkpointing();
     return checkpointing == null ? 0 : checkpointing.checkpoints().newest();
   }
 
   /** The size of the newest checkpoint; 0 if there is none. */
   public long checkpointBytes() {
-    GroupCheckpointing checkpointing = group.checkpointing();
+    GroupCheckpointing checkpointing = parts.checkpointing();
     return checkpointing == null ? 0 : checkpointing.checkpoints().newestBytes();
   }
 
@@ -203,31 +214,30 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** Whether this node is master, or only waits for the end of its predecessor's lease. Rule F3. */
   public boolean leads() {
-    return view().leads() && lease.confirmedNanos(clock.nanos()) > 0;
+    return status.leads();
   }
 
   /** Whether this node is master, with a live lease. */
   public boolean isMaster() {
-    return view().leads() && lease.leftNanos(clock.nanos()) > 0;
+    return status.isMaster();
   }
 
   /** The mastership of this node, while its lease is live. Never that of another node. */
   public Optional<Master> ownMastership() {
-    GroupView now = view();
-    return now.leads() && lease.leftNanos(clock.nanos()) > 0 ? now.master() : Optional.empty();
+    return status.ownMastership();
   }
 
   /** Whether a checkpoint is being received, or the machines are loading one. */
   public boolean isLoadingCheckpoint() {
-    GroupCheckpointing checkpointing = group.checkpointing();
-    return group.applier().isLoading()
+    GroupCheckpointing checkpointing = parts.checkpointing();
+    return parts.applier().isLoading()
         || (checkpointing != null && checkpointing.fetching().progress() != null);
   }
 
   public GroupReport report() {
     LifeView life = life();
     GroupView now = view();
-    GroupCheckpointing checkpointing = group.checkpointing();
+    GroupCheckpointing checkpointing = parts.checkpointing();
     return new GroupReport(
         options.id(),
         node,
@@ -237,16 +247,16 @@ public final class ReadOnlyGroup implements GroupMembers {
         isMaster(),
         now.promised().toString(),
         now.chosenUpTo(),
-        group.applier().appliedUpTo(),
+        parts.applier().appliedUpTo(),
         now.openInstances(),
-        group.proposals().pending(),
-        group.proposals().pendingBytes(),
+        parts.proposals().pending(),
+        parts.proposals().pendingBytes(),
         new TreeMap<>(now.peers()),
         newestCheckpoint(),
         Math.max(0, now.chosenUpTo() - deletedUpTo()),
         Optional.ofNullable(checkpointing == null ? null : checkpointing.fetching().progress()),
         Optional.ofNullable(now.haltReason()),
-        group.applicationWatch().blocked(),
+        watch.blocked(),
         Version.CURRENT,
         life.state(),
         life.needsRestart(),

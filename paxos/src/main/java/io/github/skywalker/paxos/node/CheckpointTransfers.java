@@ -5,6 +5,7 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.TransferRate;
 import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Passes the messages of checkpoint transfers to the sender or the fetcher of their group. It
  * bounds the number of messages that wait, and of checkpoints that are received at the same time.
  *
- * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
+ * <p>Thread: the loop for slow tasks, unless a method says otherwise.
  */
 final class CheckpointTransfers {
 
@@ -35,6 +36,7 @@ final class CheckpointTransfers {
   /** The number of checkpoints of which pieces are requested at the same time. */
   private static final int MAX_FETCHING = 4;
 
+  private final Loops loops;
   private final RunLoop loop;
   private final TransferRate pace;
   private final ChangedGroups changes;
@@ -65,8 +67,9 @@ final class CheckpointTransfers {
    *
    * @param pace runs the tasks that send pieces, within the limit of bytes per second
    */
-  CheckpointTransfers(RunLoop loop, TransferRate pace, ChangedGroups changes) {
-    this.loop = loop;
+  CheckpointTransfers(Loops loops, TransferRate pace, ChangedGroups changes) {
+    this.loops = loops;
+    this.loop = loops.slowTasks();
     this.pace = pace;
     this.changes = changes;
   }
@@ -113,7 +116,7 @@ final class CheckpointTransfers {
     } else if (message.hasCheckpointGone()) {
       fetching.gone(from, message.getCheckpointGone().getName());
     } else if (message.hasCheckpointWanted()) {
-      group.offerCheckpoint(from, message.getCheckpointWanted().getInstance());
+      offerCheckpoint(group, from, message.getCheckpointWanted().getInstance());
     } else if (wasActive || hasRoom()) {
       postponed.remove(group);
       offer(group, new Offer(from, message.getCheckpointOffer()));
@@ -126,6 +129,15 @@ final class CheckpointTransfers {
     }
     if (wasActive && !fetching.isActive()) {
       beginPostponed();
+    }
+  }
+
+  /** Answers the request of another node for a checkpoint. */
+  private void offerCheckpoint(Group group, int node, long instance) {
+    GroupCheckpointing parts = group.checkpointing();
+    if (parts != null && instance > 0 && group.life().view().offersState()) {
+      parts.sending().offer(node, instance);
+      loops.ofGroup(group.id()).execute(() -> parts.checkpoints().takeFrom(instance));
     }
   }
 

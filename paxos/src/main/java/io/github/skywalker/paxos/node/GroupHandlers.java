@@ -58,8 +58,7 @@ final class GroupHandlers {
     this.maxBytes = resources.options().maxIncomingBytes();
     this.held = new HeldHandlers(peers.router, resources.observer(), maxBytes);
     CheckpointTransfers transfers =
-        new CheckpointTransfers(
-            resources.loops().slowTasks(), peers.transferRate, resources.changes());
+        new CheckpointTransfers(resources.loops(), peers.transferRate, resources.changes());
 
     held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);

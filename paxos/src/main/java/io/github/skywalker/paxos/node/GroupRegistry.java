@@ -54,6 +54,7 @@ public final class GroupRegistry {
   private final NodePeers peers;
   private final Map<Integer, Group> open;
   private final ReplicaCheck replicaCheck;
+  private final Consumer<Group> onProgress;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The groups that were removed since the start. Their removal may not be in the log yet. */
@@ -63,7 +64,12 @@ public final class GroupRegistry {
   private final Set<Integer> stored = ConcurrentHashMap.newKeySet();
 
   GroupRegistry(
-      NodeServices services, NodePeers peers, Map<Integer, Group> open, ReplicaCheck replicaCheck) {
+      NodeServices services,
+      NodePeers peers,
+      Map<Integer, Group> open,
+      ReplicaCheck replicaCheck,
+      Consumer<Group> onProgress) {
+    this.onProgress = onProgress;
     this.services = services;
     this.resources = services.resources();
     this.options = resources.options();
@@ -124,6 +130,11 @@ public final class GroupRegistry {
 
   /* Opening. */
 
+  GroupOpener opener(GroupOptions group) {
+    boolean isCatalog = options.managed().isPresent() && group.id() == Catalog.GROUP;
+    return new GroupOpener(group, isCatalog ? services.withOwnQuotas(group) : services, onProgress);
+  }
+
   /**
    * Opens the groups of the start. They take part when their members have answered (Rule S4).
    *
@@ -139,7 +150,7 @@ public final class GroupRegistry {
       if (options.managed().isEmpty() || !wasRemoved(group.id())) {
         wanted.add(group);
         resources.machines().of(group).requireNew();
-        opened.add(new GroupOpener(group, services).open(false));
+        opened.add(opener(group).open(false));
       } else {
         MachineLife.discard(group.id(), group.machines());
       }
@@ -271,7 +282,7 @@ public final class GroupRegistry {
       throw new IOException(
           "Group " + group.id() + " was removed from this node. Give the new group another id");
     }
-    return new GroupOpener(group, services).open(true);
+    return opener(group).open(true);
   }
 
   /**

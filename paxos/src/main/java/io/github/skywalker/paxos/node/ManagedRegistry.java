@@ -156,10 +156,9 @@ public final class ManagedRegistry implements HostedGroups {
 
   /** Opens a group. Thread: the loop that opens it. */
   private CompletableFuture<Void> open(GroupOptions options, Opening opening) {
-    NodeServices its = options.id() == Catalog.GROUP ? services.withOwnQuotas(options) : services;
     return registry.open(
         options,
-        () -> opening.open(new GroupOpener(options, its)),
+        () -> opening.open(registry.opener(options)),
         group -> {
           loops.ofHeartbeats().execute(() -> repeatHeartbeats(group));
           loops.ofGroup(group.id()).execute(() -> handlers.started(group));

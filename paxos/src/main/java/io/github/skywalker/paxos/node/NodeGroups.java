@@ -87,7 +87,7 @@ public final class NodeGroups {
             new AtomicReference<>(CatalogFacts.NONE));
     this.space = new VolumeKeeper(services, open);
     this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
-    this.registry = new GroupRegistry(services, peers, open, monitors.replicas);
+    this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::progressed);
     this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
     this.balancer =
         new MasterBalancer(
@@ -221,6 +221,10 @@ public final class NodeGroups {
         : found.transferMaster(successor);
   }
 
+  private void progressed(Group group) {
+    heartbeatLoop.progressed(group);
+  }
+
   private void afterBeat() {
     space.afterBeat();
     fileCheck.afterBeat();
@@ -267,7 +271,7 @@ public final class NodeGroups {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Passes changes in the groups to the network and the heartbeat. */
+  /** Passes changes in the groups to the network and the balancer. */
   private final class Changes implements GroupChanges {
     @Override
     public void membersChanged(Membership membership) {
@@ -279,11 +283,6 @@ public final class NodeGroups {
     @Override
     public void masterChanged() {
       balancer.changed();
-    }
-
-    @Override
-    public void progressed(Group group) {
-      heartbeatLoop.progressed(group);
     }
   }
 }

@@ -116,7 +116,7 @@ public final class NodeShutdown {
       CompletableFuture<Void> unused =
           stepsStopped
               .thenCompose(nothing -> nodeGroups.close(endCalls, late))
-              .thenCompose(nothing -> managed == null ? none : managed.endRequests())
+              .thenCompose(nothing -> managed == null ? none : managed.requests().endRequests())
               .thenCompose(nothing -> resources.closeLog())
               .thenCompose(nothing -> finish())
               .whenComplete(
@@ -197,7 +197,7 @@ public final class NodeShutdown {
       loops.replaceStuckThreads(CHECK_NANOS);
       groups.forEach(group -> group.proposals().answerRest());
       if (managed != null) {
-        managed.answerRest();
+        managed.requests().answerRest();
       }
     } while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)
         && resources.clock().nanos() - end < 0);

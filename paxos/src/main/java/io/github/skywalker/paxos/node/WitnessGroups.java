@@ -8,7 +8,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.WitnessGroup;
@@ -36,7 +35,6 @@ final class WitnessGroups {
   private static final int FORMAT = 4;
   private static final Logger log = LoggerFactory.getLogger(WitnessGroups.class);
 
-  private final NodeServices services;
   private final NodeResources resources;
   private final PeerGroups peers;
   private final GroupRegistry registry;
@@ -46,7 +44,7 @@ final class WitnessGroups {
   private final Set<Integer> seen = new HashSet<>();
 
   WitnessGroups(NodeServices services, PeerGroups peers, GroupRegistry registry) {
-    this.services = services;
+
     this.resources = services.resources();
     this.peers = peers;
     this.registry = registry;
@@ -132,7 +130,7 @@ final class WitnessGroups {
 
   /** The first record holds the founders, since the next start has them only from the log. */
   private Group openNew(GroupOptions options) throws IOException {
-    Group group = new GroupOpener(options, services).open(false);
+    Group group = registry.opener(options).open(false);
     group.groupLoop().post(new Event.WriteHint());
     return group;
   }

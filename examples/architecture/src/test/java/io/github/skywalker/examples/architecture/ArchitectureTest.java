@@ -160,6 +160,23 @@ class ArchitectureTest {
   }
 
   @Test
+  void thePartsOfAGroupUseEachOtherInNoCycle() {
+    assertTrue(classes.containPackage(ROOT + "paxos.group"));
+    assertEquals(List.of(), rules.cyclesOfClassesIn(ROOT + "paxos.group"));
+  }
+
+  @Test
+  void aCycleOfClassesThroughANestedOneIsFound(@TempDir Path directory) throws IOException {
+    Builds.compile(
+        directory,
+        Map.of("a", "class Sample { class Inner { Part part; } } class Part { Sample owner; }"));
+
+    assertEquals(
+        List.of(List.of("a.Part", "a.Sample")),
+        new Rules(new ClassFileImporter().importPath(directory)).cyclesOfClassesIn("a"));
+  }
+
+  @Test
   void eachViolationIsFound(@TempDir Path directory) throws IOException {
     Map<String, String> sources = new HashMap<>();
     for (String row : FORBIDDEN.lines().toList()) {

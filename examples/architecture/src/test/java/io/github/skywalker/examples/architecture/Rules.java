@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -229,18 +230,30 @@ final class Rules {
 
   /** Returns the packages of each cycle. */
   List<List<String>> cycles() {
-    Set<String> packages = new TreeSet<>();
-    all.forEach(type -> packages.add(type.getPackageName()));
+    return cycles(all.stream().toList(), Rules::packageOf);
+  }
+
+  /** Returns the classes of each cycle within one package. A nested class counts as its owner. */
+  List<List<String>> cyclesOfClassesIn(String name) {
+    return cycles(
+        all.stream().filter(type -> type.getPackageName().equals(name)).toList(),
+        type -> type.replaceFirst("\\$.*", ""));
+  }
+
+  private List<List<String>> cycles(List<JavaClass> types, UnaryOperator<String> unitOf) {
+    Set<String> units = new TreeSet<>();
+    types.forEach(type -> units.add(unitOf.apply(type.getName())));
     List<Edge<String>> edges =
-        all.stream()
+        types.stream()
             .flatMap(
                 type ->
-                    uses(type).stream().map(to -> List.of(type.getPackageName(), packageOf(to))))
-            .filter(pair -> packages.contains(pair.get(1)) && !pair.get(0).equals(pair.get(1)))
+                    uses(type).stream()
+                        .map(to -> List.of(unitOf.apply(type.getName()), unitOf.apply(to))))
+            .filter(pair -> units.contains(pair.get(1)) && !pair.get(0).equals(pair.get(1)))
             .distinct()
             .map(pair -> Edge.create(pair.get(0), pair.get(1)))
             .toList();
-    return CycleDetector.detectCycles(packages, edges).stream()
+    return CycleDetector.detectCycles(units, edges).stream()
         .map(cycle -> cycle.getEdges().stream().map(Edge::getOrigin).sorted().toList())
         .toList();
   }

@@ -1,0 +1,132 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.CheckpointPins;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.checkpoint.LogCleaner;
+import io.github.skywalker.paxos.checkpoint.LogHint;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.life.StateFault;
+import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Connects the checkpoints of a replica with its log, its machines and its life. Thread: any.
+ *
+ * @param core steps the core on the group loop
+ */
+record CheckpointHooks(
+    GroupContext context,
+    NodeServices services,
+    ReplicaStatus status,
+    LifeLoop life,
+    ReplicaLog log,
+    Applier applier,
+    Consumer<Event> core)
+    implements LogHint {
+
+  /** Returns the event for a damaged file that the state shares with the checkpoints. */
+  static LifeEvent faultOf(ImmutableFileScan.Damage damage) {
+    return new LifeEvent.FaultFound(StateFault.ofFile(damage.file(), damage.problem()));
+  }
+
+  GroupCheckpointing create(
+      GroupCheckpoints kept,
+      Replica replica,
+      NewMachines newMachines,
+      Consumer<IOException> logFailed) {
+    NodeResources resources = services.resources();
+    CheckpointTransport transport = services.peers().checkpoints();
+    CheckpointPins inUse = new CheckpointPins(context.clock());
+    LogCleaner cleaner =
+        new LogCleaner(
+            context.options(),
+            kept,
+            resources.storage().log(),
+            resources.writer(),
+            this::deletableUpTo,
+            this::cleaned,
+            logFailed::accept);
+    return new GroupCheckpointing(
+        new CheckpointScheduler(
+            context,
+            kept,
+            replica,
+            applier,
+            newMachines,
+            cleaner,
+            inUse,
+            this,
+            life::view,
+            resources.world().seed()),
+        cleaner,
+        transport.sender(
+            kept,
+            inUse,
+            damage -> life.post(faultOf(damage)),
+            () -> life.view().offersState(),
+            context.isWitness(),
+            node ->
+                context.options().id() != Catalog.GROUP
+                    && services.peers().grants().isWitness(node)),
+        transport.fetcher(
+            new FetchingGroup(
+                context.options().id(),
+                status::view,
+                core,
+                life,
+                this::hasReplayed,
+                services.peers().grants()),
+            kept,
+            context.options().retryPeriod().toNanos()));
+  }
+
+  /**
+   * A checkpoint must not take the machines past a command of their own log at which they throw. On
+   * a full disk, they may be unable to execute that log. Rule K2.
+   */
+  private boolean hasReplayed() {
+    return applier.appliedUpTo() >= life.view().replayUpTo()
+        || life.view().isRebuilding()
+        || services.resources().storage().log().isDiskNearlyFull();
+  }
+
+  /** Machines that lag read from the log, even if a received checkpoint covers the values. */
+  private long deletableUpTo() {
+    long applied = life.view().needsMachines() ? status.view().chosenUpTo() : applier.appliedUpTo();
+    return context.isWitness()
+        ? Math.min(
+            applied,
+            services
+                .peers()
+                .witnessLog()
+                .deletableUpTo(context.options().id(), status.view().membership()))
+        : applied;
+  }
+
+  private void cleaned(long upTo) {
+    services.probe().cleaned(context.options().id(), upTo);
+    context.observer().cleaned(context.options().id(), upTo);
+    context.progressed().run();
+  }
+
+  @Override
+  public long storedUpTo() {
+    return log.storedUpTo();
+  }
+
+  @Override
+  public void writeSoon() {
+    core.accept(new Event.WriteHint());
+  }
+}

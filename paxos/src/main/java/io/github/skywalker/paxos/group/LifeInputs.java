@@ -1,0 +1,59 @@
+package io.github.skywalker.paxos.group;
+
+import com.google.common.primitives.Longs;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.life.Life;
+import io.github.skywalker.paxos.life.Setup;
+import io.github.skywalker.paxos.life.Situation;
+import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import org.jspecify.annotations.Nullable;
+
+/** Describes a replica for its {@link Life}. Thread: any. */
+final class LifeInputs {
+  private LifeInputs() {}
+
+  static Setup setup(GroupContext context, NodeServices services) {
+    GroupOptions options = context.options();
+    boolean isManaged = services.resources().options().managed().isPresent();
+    return new Setup(
+        options.id(),
+        context.node(),
+        !isManaged || options.id() < Catalog.GROUP
+            ? Setup.Origin.PROGRAM
+            : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
+        options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
+        Applier.canDiscard(options.machines()),
+        options.retryPeriod().toNanos());
+  }
+
+  static Situation situation(ReplicaParts parts, @Nullable GroupCheckpoints kept) {
+    GroupContext context = parts.context();
+    NodeServices services = parts.services();
+    Applier applier = parts.applier();
+    GroupCheckpointing checkpointing = parts.checkpointing();
+    GroupView view = parts.view();
+    long newest = kept == null ? 0 : kept.newest();
+    long deleted = services.resources().storage().log().cleanedUpTo(parts.id());
+    long now = context.clock().nanos();
+    MemberRoles roles = parts.roles();
+    long witnesses =
+        roles.witnesses().stream()
+            .filter(node -> services.peers().grants().hears(node, now))
+            .count();
+    return new Situation(
+        now,
+        kept != null && services.canRepair(),
+        roles.full(),
+        roles.isFull(context.node()) ? view.membership().majority() - (int) witnesses : 0,
+        view.chosenUpTo(),
+        Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
+        newest,
+        view.leads(),
+        checkpointing != null && checkpointing.fetching().isArriving());
+  }
+}

@@ -1,0 +1,56 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lower parts of a replica, from which the upper ones are built. None of them knows an upper
+ * part. They reach the core only through events.
+ *
+ * @param checkpointing null if the node keeps its data in memory only
+ * @param announce tells the peers, with the next heartbeat, the progress and the vote
+ */
+record ReplicaParts(
+    GroupContext context,
+    NodeServices services,
+    ReplicaStatus status,
+    LifeLoop life,
+    ReplicaLog log,
+    NewMachines newMachines,
+    Proposals proposals,
+    Applier applier,
+    GroupReads reads,
+    ReplicaSurvey survey,
+    @Nullable GroupCheckpointing checkpointing,
+    Runnable announce) {
+
+  int id() {
+    return context.options().id();
+  }
+
+  GroupView view() {
+    return status.view();
+  }
+
+  MemberRoles roles() {
+    return status.roles();
+  }
+
+  boolean isWitness() {
+    return context.isWitness();
+  }
+
+  @Nullable CheckpointScheduler checkpoints() {
+    return checkpointing == null ? null : checkpointing.checkpoints();
+  }
+
+  /** The instance up to which all chosen values can be read from the log. Thread: group loop. */
+  long readableUpTo() {
+    return log.readableUpTo(view().chosenUpTo());
+  }
+}

@@ -1,0 +1,93 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.paxos.core.Lease;
+import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.util.Clock;
+import java.util.Optional;
+
+/**
+ * The published state of a replica, which all its parts read. The {@link GroupLoop} writes the
+ * view, and the {@link ApplicationWatch} whether the machines hang. Thread: any.
+ */
+final class ReplicaStatus {
+  private final Lease lease;
+  private final Grants grants;
+  private final Clock clock;
+  private final LifeLoop life;
+  private volatile GroupView view;
+  private volatile long coveredUpTo;
+  private volatile boolean hangs;
+
+  ReplicaStatus(Replica replica, Grants grants, Clock clock, LifeLoop life) {
+    this.lease = replica.lease();
+    this.grants = grants;
+    this.clock = clock;
+    this.life = life;
+    this.view = GroupView.of(replica);
+  }
+
+  /** The state of the core after its last step. */
+  GroupView view() {
+    return view;
+  }
+
+  void setView(GroupView next) {
+    view = next;
+  }
+
+  /** Like {@link #view}, but halted if the machines have stopped. */
+  GroupView viewForUsers() {
+    GroupView core = view;
+    LifeView now = life.view();
+    return !now.isStopped() || core.phase() == GroupReport.Phase.HALTED
+        ? core
+        : core.halted(String.valueOf(now.reason()));
+  }
+
+  /** The members, by their roles. */
+  MemberRoles roles() {
+    return grants.rolesOf(view.membership());
+  }
+
+  /** Whether this node is master, or only waits for the end of its predecessor's lease. Rule F3. */
+  boolean leads() {
+    return viewForUsers().leads() && lease.confirmedNanos(clock.nanos()) > 0;
+  }
+
+  /** The mastership of this node, while its lease is live. Never that of another node. */
+  Optional<Master> ownMastership() {
+    GroupView now = viewForUsers();
+    return now.leads() && lease.leftNanos(clock.nanos()) > 0 ? now.master() : Optional.empty();
+  }
+
+  /** Whether this node is master, with a live lease. */
+  boolean isMaster() {
+    return viewForUsers().leads() && lease.leftNanos(clock.nanos()) > 0;
+  }
+
+  /**
+   * The last instance that is covered by a checkpoint from another node. The log may hold values up
+   * to there that were never chosen.
+   */
+  long coveredUpTo() {
+    return coveredUpTo;
+  }
+
+  void setCoveredUpTo(long instance) {
+    coveredUpTo = instance;
+  }
+
+  /** Whether a call of a machine has not returned for seconds, unless it loads a checkpoint. */
+  boolean hangs() {
+    return hangs;
+  }
+
+  void setHangs(boolean present) {
+    hangs = present;
+  }
+}

@@ -1,0 +1,318 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MasterListener;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipListener;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
+import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.messages.Couriers;
+import io.github.skywalker.paxos.managed.messages.MessageHolds;
+import io.github.skywalker.paxos.managed.moves.Outages;
+import io.github.skywalker.paxos.managed.moves.Planner;
+import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
+import io.github.skywalker.paxos.managed.replicas.FormerVotes;
+import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
+import io.github.skywalker.paxos.managed.requests.FeedRequests;
+import io.github.skywalker.paxos.managed.requests.NodeRouters;
+import io.github.skywalker.paxos.monitoring.SizeCheck;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the controllers of a managed node: after each change of the catalog, and twice in each
+ * heartbeat period.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+final class ManagementLoop {
+  private static final int CATALOG_CHECKPOINT_INSTANCES = 2_000;
+
+  /** Fits into the smallest segments, and holds the largest plan. */
+  private static final int CATALOG_COMMAND_BYTES = 128 << 10;
+
+  /** The steps of a start, after the node has joined its cluster. */
+  private enum Phase {
+    REPLAYING,
+    CATCHING_UP,
+    OPENING,
+    /** The node has registered, and has opened its replicas once. */
+    STARTED
+  }
+
+  private final RunLoop loop;
+  private final Executor background;
+  private final Clock clock;
+  private final long periodNanos;
+  private final Duration catchUpTime;
+  private final Network network;
+  private final SizeCheck size = new SizeCheck();
+  private final CatalogMachine machine;
+  private final ClusterView view;
+  private final FeedRequests feedRequests;
+  private final MessageHolds holds;
+  private final Couriers couriers;
+  private final NodeRouters routers;
+  private final FormerVotes votes;
+  private final GroupEndings endings;
+  private final Registration registration;
+  private final Arrival arrival;
+  private final SelfDrain drain;
+  private final CatalogLoading loading;
+  private final Tasks tasks;
+  private final Outages outages;
+  private final Planner planner;
+  private final PreferenceWatch preferences;
+  private final LocalReplicas replicas;
+  private final Joining joining;
+  private final HostedGroups groups;
+  private final JoinedCluster cluster;
+
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+
+  /** The row of each node as the network was last told. */
+  private final Map<Integer, CatalogNode> told = new HashMap<>();
+
+  /** The instance up to which the catalog must be replayed; -1 before it is open. */
+  private long replayUpTo = -1;
+
+  private boolean isStopped;
+
+  private volatile Phase phase = Phase.REPLAYING;
+
+  ManagementLoop(NodeResources resources, Network network, ManagedParts parts) {
+    this.loop = resources.loops().ofManagement();
+    this.background = resources.loops().background();
+    this.clock = resources.clock();
+    this.periodNanos = resources.options().heartbeatPeriod().toNanos() / 2;
+    this.catchUpTime = resources.options().lease().multipliedBy(2);
+    this.network = network;
+    this.machine = parts.machine();
+    this.view = parts.view();
+    this.feedRequests = parts.feedRequests();
+    this.holds = parts.holds();
+    this.couriers = parts.couriers();
+    this.routers = parts.routers();
+    this.votes = parts.votes();
+    this.endings = parts.endings();
+    this.registration = parts.registration();
+    this.arrival = parts.arrival();
+    this.drain = parts.drain();
+    this.loading = parts.loading();
+    this.tasks = parts.tasks();
+    this.outages = parts.outages();
+    this.planner = parts.planner();
+    this.preferences = parts.preferences();
+    this.replicas = parts.replicas();
+    this.joining = parts.joining();
+    this.groups = parts.groups();
+    this.cluster = parts.cluster();
+  }
+
+  /**
+   * Begins to look for the cluster, or opens the replicas of a node that has joined it before.
+   * Thread: any.
+   */
+  void start() {
+    loop.execute(
+        () -> {
+          joining.start();
+          checkPeriodically();
+        });
+  }
+
+  /** Begins no further steps. The future completes when that is so. Thread: any. */
+  CompletableFuture<Void> stop() {
+    return CompletableFuture.runAsync(
+        () -> {
+          isStopped = true;
+          joining.stop();
+          tasks.stop();
+          loading.stop();
+          endings.stop();
+          votes.stop();
+        },
+        loop);
+  }
+
+  void joined(NodeCard card) {
+    machine.found(card.getFoundersList());
+    Stream.concat(Stream.of(card.getNode().getMember()), card.getNodesList().stream())
+        .forEach(node -> network.know(Members.read(node), AddressSource.PEERS));
+    check();
+  }
+
+  /** Adds the listeners of this layer to the options of a group. Thread: any. */
+  void listen(GroupOptions.Builder group) {
+    group
+        .onMaster((MasterListener & LibraryCallback) (id, master) -> checkSoon())
+        .onMembership(
+            (MembershipListener & LibraryCallback)
+                (id, membership) -> {
+                  if (!membership.contains(view.self())) {
+                    routers.left(id);
+                  }
+                  checkSoon();
+                });
+  }
+
+  /** Thread: any. */
+  void checkSoon() {
+    if (isCheckDue.compareAndSet(false, true)) {
+      // The pause collects the changes of many groups.
+      loop.at(
+          clock.nanos() + periodNanos / 10,
+          () -> {
+            isCheckDue.set(false);
+            check();
+          });
+    }
+  }
+
+  private void checkPeriodically() {
+    if (!isStopped) {
+      loop.at(clock.nanos() + periodNanos, this::checkPeriodically);
+      loading.expire(() -> String.valueOf(whyNotStarted()));
+      check();
+    }
+  }
+
+  private void check() {
+    CatalogGroup row = view.catalog().group(Catalog.GROUP);
+    Group catalog = view.local(Catalog.GROUP);
+    if (isStopped || row == null) {
+      return;
+    }
+    ByteString replacement = cluster.replacement();
+    if (replacement != null) {
+      tasks.run(Catalog.GROUP, "Replacing the catalog", () -> replaceCatalog(replacement));
+      return;
+    }
+    if (catalog == null) {
+      tasks.run(
+          Catalog.GROUP,
+          "Opening the catalog",
+          () ->
+              replicas.open(
+                  row,
+                  group ->
+                      group
+                          .machine(machine)
+                          .maxProposalBytes(CATALOG_COMMAND_BYTES)
+                          .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
+                          .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
+                          .balanceMaster(false)));
+      return;
+    }
+    replayUpTo = replayUpTo < 0 ? catalog.view().chosenUpTo() : replayUpTo;
+    if (catalog.applier().appliedUpTo() >= replayUpTo) {
+      long now = clock.nanos();
+      loading.loaded();
+      connect();
+      preferences.check(machine.changes(), catalog.view().newestKnown(), now);
+      boolean isRegistered = registration.check(drain.departure(), now);
+      if (phase == Phase.REPLAYING) {
+        catchUp(catalog);
+      }
+      if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
+        phase = Phase.STARTED;
+        size.check(() -> view.catalog().nodes().count());
+      }
+      if (registration.isSettled()) {
+        arrival.check(now);
+      }
+      holds.check(catalog.view().leads(), now);
+      couriers.check();
+      feedRequests.watches.checkAdditions();
+      planner.check(outages.check(now), now);
+    }
+  }
+
+  private CompletableFuture<Void> replaceCatalog(ByteString image) {
+    List<Member> founders =
+        Objects.requireNonNull(cluster.card()).getFoundersList().stream()
+            .map(node -> Members.read(node.getMember()))
+            .toList();
+    return groups
+        .replaceCatalog(Membership.founding(founders), CatalogMachine.FILE, image.toByteArray())
+        .thenRunAsync(cluster::replaced, background);
+  }
+
+  /** Connects to all nodes of the catalog. */
+  private void connect() {
+    for (CatalogNode node : view.catalog().allNodes()) {
+      int id = node.getMember().getNode();
+      if (id == view.self() || node.equals(told.put(id, node))) {
+        continue;
+      }
+      if (node.getState() != CatalogNode.State.REMOVED) {
+        network.know(Members.read(node.getMember()), AddressSource.SEEDS);
+      } else if (view.isUp(id)) {
+        told.remove(id); // It registers again, or is forgotten when it is down.
+      } else {
+        network.forget(id);
+      }
+    }
+  }
+
+  /**
+   * Lets a node that has replicas learn of deletions and recoveries before it opens them. It waits
+   * for a limited time, since groups must serve without the catalog. Rule G10.
+   */
+  private void catchUp(Group catalog) {
+    if (groups.present().stream()
+        .noneMatch(id -> id != Catalog.GROUP && view.catalog().isManaged(id))) {
+      phase = Phase.OPENING;
+      return;
+    }
+    phase = Phase.CATCHING_UP;
+    var unused =
+        catalog
+            .reads()
+            .libraryBarrier(catchUpTime)
+            .whenCompleteAsync(
+                (applied, failure) -> {
+                  phase = Phase.OPENING;
+                  check();
+                },
+                loop);
+  }
+
+  /** Returns why the node has not started; null if it has. Thread: any. */
+  @Nullable String whyNotStarted() {
+    String unjoined = joining.obstacle();
+    return unjoined != null || phase == Phase.STARTED
+        ? unjoined
+        : "this node has not registered in the catalog and opened its groups yet";
+  }
+
+  /** Whether the node has registered, and has opened its replicas once. Thread: any. */
+  boolean hasStarted() {
+    return phase == Phase.STARTED;
+  }
+}
