@@ -21,7 +21,8 @@ public interface GroupHandle {
 
   /**
    * Returns a handle with another timeout for queries, and for proposals without a timeout of their
-   * own. Default: that of the client, and 10 seconds on a node.
+   * own. Default: that of the client. On a node it is 10 seconds, except that a node with a replica
+   * gives proposals {@link GroupOptions#proposeTimeout}, as {@link Node#propose} does.
    *
    * @throws IllegalArgumentException if the timeout is not between 1 ms and 1 day
    */
@@ -38,10 +39,11 @@ public interface GroupHandle {
   CompletableFuture<Integer> create(String type, int replicas);
 
   /**
-   * Proposes a value, like {@link Node#propose}. The proposals of one node or client to one name
-   * are executed in the order of the calls, and at most once. {@link ProposeResult#fate} tells
-   * whether the proposal was executed. The result has an output if that is a {@code byte[]}. If the
-   * group does not exist, the status is {@link Status#INVALID_NODE}.
+   * Proposes a value, like {@link Node#propose}. The proposals of one node or client to one group
+   * are executed in the order of the calls, and at most once, whether they use its name or its id.
+   * {@link ProposeResult#fate} tells whether the proposal was executed. The result has an output if
+   * that is a {@code byte[]}. If the group does not exist, the status is {@link
+   * Status#INVALID_NODE}.
    *
    * @param value the array is not copied: do not change it before the callback is called
    * @param callback called exactly once, in the order of the calls, after twice the timeout at
@@ -68,6 +70,39 @@ public interface GroupHandle {
    */
   default CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
     return propose(value, options);
+  }
+
+  /**
+   * Whether the group is ready for a further proposal of this node or client: the waiting ones are
+   * far from all limits, and the group has shown that it answers as many in a short time. A caller
+   * that proposes only then gets the rate of the group without {@link Status#OVERLOADED}:
+   *
+   * <pre>{@code
+   * void load(Iterator<byte[]> commands) {
+   *   while (commands.hasNext() && group.hasRoom()) {
+   *     group.propose(commands.next(), ProposeOptions.DEFAULT, this::check);
+   *   }
+   *   if (commands.hasNext()) {
+   *     group.awaitRoom().thenRun(() -> load(commands));
+   *   }
+   * }
+   * }</pre>
+   *
+   * <p>The call reserves nothing, so other callers or a very large value can still cause a refusal.
+   * A proposal without room is not refused for that reason alone.
+   */
+  default boolean hasRoom() {
+    throw new UnsupportedOperationException("This handle does not know its waiting proposals");
+  }
+
+  /**
+   * Returns a future that completes on the callback thread when {@link #hasRoom} is true, also if
+   * it is true already. Several callers get their turns in the order of the calls. Room returns at
+   * the latest when the waiting proposals have ended, so the future needs no timeout, and never
+   * completes exceptionally. A closed node or client returns a completed future.
+   */
+  default CompletableFuture<Void> awaitRoom() {
+    throw new UnsupportedOperationException("This handle does not know its waiting proposals");
   }
 
   /**

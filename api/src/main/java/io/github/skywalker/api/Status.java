@@ -31,7 +31,11 @@ public enum Status {
    * refused it.
    */
   CONFLICT(Fate.NEVER, Retry.NEVER),
-  /** Too many proposals or reads are waiting on this node. Try again later, at a lower rate. */
+  /**
+   * Too many proposals or reads are waiting on this node or client, or the group gets more
+   * proposals than it can answer in time. Try again later, at a lower rate, or after {@link
+   * GroupHandle#awaitRoom}.
+   */
   OVERLOADED(Fate.NEVER, Retry.LATER),
   /** The value is larger than {@link GroupOptions#maxProposalBytes}. */
   TOO_LARGE(Fate.NEVER, Retry.NEVER),

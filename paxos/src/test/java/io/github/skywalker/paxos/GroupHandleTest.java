@@ -4,20 +4,27 @@ import static io.github.skywalker.paxos.ManagedCluster.TYPE;
 import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +71,84 @@ final class GroupHandleTest {
         use(cluster.node(0)::group, "node-" + i);
       }
       use(client::handle, "client");
+    }
+  }
+
+  /** Proposes rising numbers in all ways, while the node runs, and checks their order. */
+  private static void assertOneOrder(Node node, String name, int id) {
+    GroupHandle group = node.group(name);
+    List<Integer> answered = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      int number = i;
+      byte[] value = bytes(Integer.toString(number));
+      CompletableFuture<ProposeResult> result =
+          switch (i % 3) {
+            case 0 -> group.propose(value);
+            case 1 -> node.propose(id, value);
+            default -> group.proposeUntilKnown(value, ProposeOptions.DEFAULT);
+          };
+      var unused = result.thenRun(() -> answered.add(number));
+      VirtualBed.pass(Duration.ofMillis(i / 6));
+    }
+    List<Integer> all = IntStream.range(0, 60).boxed().toList();
+    assertTrue(
+        TestBed.current()
+            .poll(Duration.ofSeconds(20), Duration.ofMillis(10), () -> answered.size() == 60));
+    assertEquals(
+        all.stream().map(String::valueOf).collect(Collectors.joining(",")),
+        text(group.query(new byte[0]).join()));
+    assertEquals(all, answered);
+  }
+
+  @Test
+  void proposalsByNameAndByIdHaveOneOrderAlsoWhileTheNodeDoesNotKnowTheGroup() throws IOException {
+    try (ManagedCluster cluster = start()) {
+      for (int place = 0; place < 4; place++) {
+        String name = "new-" + place;
+        assertOneOrder(
+            cluster.node(place), name, cluster.node(0).group(name).create(TYPE, 3).join());
+      }
+
+      cluster.stop(3);
+      int id = cluster.node(0).group("missed").create(TYPE, 3).join();
+      assertOneOrder(cluster.start(3), "missed", id);
+    }
+  }
+
+  @Test
+  void aNodeThatStartsSendsNoProposalToAFormerGroupOfTheName() throws IOException {
+    try (ManagedCluster cluster = start()) {
+      cluster.node(3).group("a").create(TYPE, 3).join();
+      cluster.stop(3);
+      cluster.catalog(0).deleteGroup("a").join();
+      cluster.node(0).group("a").create(TYPE, 3).join();
+
+      assertEquals("1", text(cluster.start(3).group("a").propose(bytes("a")).join().output()));
+    }
+  }
+
+  @Test
+  void aHandleHasTheLimitsAndTheTimeoutOfTheGroup() throws IOException {
+    ManagedCluster options = new ManagedCluster(directory, 3);
+    options.groupOptions =
+        group -> group.maxPendingProposals(2).proposeTimeout(Duration.ofSeconds(2));
+    try (ManagedCluster cluster = options.startFirst(3)) {
+      Node node = cluster.node(0);
+      GroupHandle group = node.group("a");
+      int id = group.create(TYPE, 3).join();
+      assertEquals(Status.OK, group.propose(bytes("a")).join().status());
+      cluster.stop(1);
+      cluster.stop(2);
+
+      CompletableFuture<ProposeResult> usual = group.propose(bytes("b"));
+      CompletableFuture<ProposeResult> patient =
+          group.withTimeout(Duration.ofSeconds(8)).propose(bytes("c"));
+
+      assertEquals(Status.OVERLOADED, group.propose(bytes("d")).join().status());
+      assertEquals(Status.OVERLOADED, node.propose(id, bytes("e")).join().status());
+      VirtualBed.pass(Duration.ofMillis(4_100));
+      assertTrue(usual.isDone());
+      assertFalse(patient.isDone());
     }
   }
 

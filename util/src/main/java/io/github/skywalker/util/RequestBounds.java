@@ -58,8 +58,23 @@ public final class RequestBounds {
   private static boolean fitsReserve(ShardedLimit of, long amount, long held, boolean isSingle) {
     long limit = of.limit();
     long taken = of.taken();
-    long free = Math.min(limit, Long.MAX_VALUE / 2) + limit / RESERVE_DIVISOR - taken;
+    long free = withReserve(limit) - taken;
     return taken + amount <= limit || held + amount <= (isSingle ? free : free / SHARE_DIVISOR);
+  }
+
+  private static long withReserve(long limit) {
+    return Math.min(limit, Long.MAX_VALUE / 2) + limit / RESERVE_DIVISOR;
+  }
+
+  /**
+   * Whether a group holds less than its share of the free places, including the reserve.
+   *
+   * @param held the requests of the group that wait
+   * @param heldBytes their size
+   */
+  public boolean isBelowShare(long held, long heldBytes) {
+    return held < (withReserve(requests.limit()) - requests.taken()) / SHARE_DIVISOR
+        && heldBytes < (withReserve(bytes.limit()) - bytes.taken()) / SHARE_DIVISOR;
   }
 
   /** Frees the places of requests with {@code size} bytes together. */

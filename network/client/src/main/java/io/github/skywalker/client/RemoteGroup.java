@@ -93,6 +93,16 @@ public final class RemoteGroup implements GroupHandle {
   }
 
   @Override
+  public boolean hasRoom() {
+    return routed.hasRoom();
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom() {
+    return routed.awaitRoom();
+  }
+
+  @Override
   public GroupFeed feed() {
     return routed.feed();
   }

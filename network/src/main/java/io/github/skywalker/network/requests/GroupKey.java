@@ -21,6 +21,11 @@ public record GroupKey(int id, String name) {
     return new GroupKey(request.getGroup(), request.getName());
   }
 
+  /** Whether the id counts, and not the name. */
+  public boolean hasId() {
+    return name.isEmpty();
+  }
+
   GroupRequest.Builder request(GroupRequest.Kind kind) {
     return GroupRequest.newBuilder().setKind(kind).setGroup(id).setName(name);
   }

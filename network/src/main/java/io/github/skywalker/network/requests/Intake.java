@@ -6,6 +6,7 @@ import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +44,25 @@ final class Intake {
 
   /** Counts a proposal and passes it to the loop, before any {@link #close}; or refuses it. */
   synchronized @Nullable ProposeResult propose(Proposal proposal, Limits ofGroup) {
-    ProposeResult refusal = admit(proposal.group, proposal.bytes, ofGroup);
-    if (refusal != null) {
-      return refusal;
+    ProposeResult refusal = admit(proposal, ofGroup);
+    if (refusal == null) {
+      submit(proposal);
     }
+    return refusal;
+  }
+
+  /** Counts a proposal, or returns its refusal. */
+  synchronized @Nullable ProposeResult admit(Proposal proposal, Limits ofGroup) {
+    if (closed != null) {
+      return ProposeResult.of(Status.INVALID_NODE, closed);
+    }
+    proposal.intake = this;
+    proposal.admittedAt = clock.nanos();
+    return places.admit(proposal, ofGroup);
+  }
+
+  /** Passes a proposal to the loop, which any intake has admitted. */
+  synchronized void submit(Proposal proposal) {
     if (submitted == null) {
       List<Proposal> batch = new ArrayList<>();
       submitted = batch;
@@ -55,22 +71,18 @@ final class Intake {
     } else {
       submitted.add(proposal);
     }
-    return null;
   }
 
   /** Like {@link #propose}, for a query that a task of the loop begins. */
   synchronized @Nullable ProposeResult ask(GroupKey group, int bytes, Runnable task) {
-    ProposeResult refusal = admit(group, bytes, null);
+    ProposeResult refusal =
+        closed != null
+            ? ProposeResult.of(Status.INVALID_NODE, closed)
+            : places.take(group, bytes, null, clock.nanos());
     if (refusal == null) {
       loop.execute(task);
     }
     return refusal;
-  }
-
-  private @Nullable ProposeResult admit(GroupKey group, int bytes, @Nullable Limits ofProposals) {
-    return closed != null
-        ? ProposeResult.of(Status.INVALID_NODE, closed)
-        : places.take(group, bytes, ofProposals, clock.nanos());
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -86,10 +98,61 @@ final class Intake {
     submitted = null;
   }
 
-  /** See {@link Places#release}. */
-  synchronized void release(
-      GroupKey group, int count, long bytes, boolean isProposal, boolean hasSucceeded) {
-    places.release(group, count, bytes, isProposal, hasSucceeded, clock.nanos());
+  /** Frees the place of a query. */
+  synchronized void release(GroupKey group, int bytes, boolean hasSucceeded) {
+    places.release(group, 1, bytes, false, hasSucceeded, clock.nanos());
+  }
+
+  /** See {@link Places#release(List, long)}. */
+  synchronized boolean release(List<Proposal> proposals) {
+    return places.release(proposals, clock.nanos());
+  }
+
+  /** See {@link Places#forgetIdle}. */
+  synchronized void forgetIdle() {
+    places.forgetIdle();
+  }
+
+  synchronized boolean hasRoom(GroupKey group) {
+    return places.hasRoom(group);
+  }
+
+  /**
+   * Adds a future that {@link #offerRoom} completes. Returns false if the intake is closed.
+   *
+   * @param ifRoom runs on the loop if the group has room now. Otherwise a release follows.
+   */
+  synchronized boolean awaitRoom(GroupKey group, CompletableFuture<Void> waiter, Runnable ifRoom) {
+    if (closed != null) {
+      return false;
+    }
+    places.addWaiter(group, waiter, clock.nanos());
+    if (places.hasRoom(group)) {
+      loop.execute(ifRoom);
+    }
+    return true;
+  }
+
+  /**
+   * Completes the present waiters of a group in turn, while their actions leave room. Thread: that
+   * of the callbacks.
+   */
+  void offerRoom(GroupKey group) {
+    for (int left = waitersOf(group); left > 0; left--) {
+      CompletableFuture<Void> next = nextWaiter(group);
+      if (next == null) {
+        return;
+      }
+      next.complete(null);
+    }
+  }
+
+  private synchronized int waitersOf(GroupKey group) {
+    return places.waitersOf(group);
+  }
+
+  private synchronized @Nullable CompletableFuture<Void> nextWaiter(GroupKey group) {
+    return places.nextWaiter(group);
   }
 
   /** Refuses all later requests. */

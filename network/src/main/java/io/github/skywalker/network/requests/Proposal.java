@@ -9,6 +9,7 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,11 +17,24 @@ import org.jspecify.annotations.Nullable;
 
 /** A proposal from the call of the user until its sequence number is used up. */
 final class Proposal implements Runnable {
-  final GroupKey group;
+  /** The detail of a proposal that is cancelled at its deadline. */
+  static final String TOO_LATE = "not executed before its deadline, and never will be";
+
+  /** The key for which the proposal has its place in the {@link #intake}. */
+  final GroupKey admittedFor;
+
   final ProposeOptions how;
   final ProposeCallback callback;
   final int bytes;
   final long timeoutNanos;
+
+  /** The key of the session. {@link HeldProposals} replaces a name by the id. */
+  GroupKey group;
+
+  /** Null until the proposal is admitted. */
+  @Nullable Intake intake;
+
+  long admittedAt;
 
   /** The value; null once a cancellation is sent in its place. */
   byte @Nullable [] value;
@@ -37,18 +51,31 @@ final class Proposal implements Runnable {
   /** The result for the user; null while it is not known. */
   @Nullable ProposeResult result;
 
+  /**
+   * Creates a proposal that is not admitted yet.
+   *
+   * @param timeout applies if the options have none
+   */
   Proposal(
       GroupKey group,
       byte[] value,
       ProposeOptions how,
-      long timeoutNanos,
+      Duration timeout,
       ProposeCallback callback) {
+    this.admittedFor = group;
     this.group = group;
     this.value = value;
     this.bytes = value.length;
     this.how = how;
-    this.timeoutNanos = timeoutNanos;
+    this.timeoutNanos = how.timeout().orElse(timeout).toNanos();
     this.callback = callback;
+  }
+
+  /** Passes a refusal to the callback, on the calling thread. Does nothing for null. */
+  void reportIfRefused(@Nullable ProposeResult refusal) {
+    if (refusal != null) {
+      Callbacks.call(() -> callback.done(refusal));
+    }
   }
 
   /** Sends a cancellation from now on, and gives it the same time as the proposal. */

@@ -68,6 +68,11 @@ public final class Replies {
     return reply.getStatus().equals(Status.HALTED.name());
   }
 
+  /** Whether a reply of the kind {@code RETRY} says that a bound of the node is reached. */
+  static boolean isOverloaded(GroupReply reply) {
+    return reply.getStatus().equals(Status.OVERLOADED.name());
+  }
+
   /** Returns the status of a refusal. */
   static Status statusOf(GroupReply refusal) {
     return Stream.of(Status.TOO_LARGE, Status.UNAVAILABLE)

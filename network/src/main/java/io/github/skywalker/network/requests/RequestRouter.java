@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -39,7 +38,7 @@ import java.util.function.Supplier;
  *
  * @param <T> identifies a node
  */
-public final class RequestRouter<T> {
+public final class RequestRouter<T> implements RequestSender {
   /** The period of the checks for repetitions and deadlines, while requests wait. */
   private static final long TICK_NANOS = 10_000_000;
 
@@ -59,7 +58,7 @@ public final class RequestRouter<T> {
   private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
-  private final Map<Long, Session<T>> sessionsById = new ConcurrentHashMap<>();
+  private final Map<Long, Session<T>> sessionsById = new HashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
   private final Map<Long, Query<T>> queries = new HashMap<>();
   private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
@@ -120,51 +119,41 @@ public final class RequestRouter<T> {
     return callbacks[ShardedLimit.shardOf(group.hashCode())];
   }
 
-  private Intake intakeOf(GroupKey group) {
+  /** Thread: any. */
+  Intake intakeOf(GroupKey group) {
     return intakes[ShardedLimit.shardOf(group.hashCode())];
   }
 
-  /** Proposes a value. A refusal is reported at once, on the calling thread. Thread: any. */
+  @Override
   public void propose(
       GroupKey group,
       byte[] value,
       ProposeOptions how,
       Duration timeout,
       ProposeCallback callback) {
-    propose(group, value, how, timeout, Limits.NONE, callback);
+    Proposal proposal = new Proposal(group, value, how, timeout, callback);
+    proposal.reportIfRefused(intakeOf(group).propose(proposal, Limits.NONE));
   }
 
-  /** Proposes a value to a group that has its own bounds for waiting proposals. Thread: any. */
-  public void propose(
-      GroupKey group,
-      byte[] value,
-      ProposeOptions how,
-      Duration timeout,
-      Limits ofGroup,
-      ProposeCallback callback) {
-    Proposal proposal =
-        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
-    ProposeResult refusal = intakeOf(proposal.group).propose(proposal, ofGroup);
-    if (refusal != null) {
-      Callbacks.call(() -> proposal.callback.done(refusal));
-    }
-  }
-
-  /** Returns a future that a callback of a group will complete. Thread: any. */
+  @Override
   public <R> CompletableFuture<R> newFuture(GroupKey group) {
     return callbacksOf(group).newFuture();
   }
 
-  /** Whether this router waits for the replies of a session. Thread: any. */
-  public boolean hasSession(long id) {
-    return sessionsById.containsKey(id);
+  @Override
+  public boolean hasRoom(GroupKey group) {
+    return intakeOf(group).hasRoom(group);
   }
 
-  /**
-   * Asks a group a question. Thread: any.
-   *
-   * @param machine the id of the machine; empty for the first one that answers queries
-   */
+  @Override
+  public CompletableFuture<Void> awaitRoom(GroupKey group) {
+    CompletableFuture<Void> room = newFuture(group);
+    Intake intake = intakeOf(group);
+    Runnable offer = () -> callbacksOf(group).add(List.of(() -> intake.offerRoom(group)));
+    return intake.awaitRoom(group, room, offer) ? room : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public CompletableFuture<byte[]> query(
       GroupKey group,
       OptionalInt machine,
@@ -278,7 +267,7 @@ public final class RequestRouter<T> {
               }
               Runnable complete =
                   () -> {
-                    intakeOf(key.group()).release(key.group(), 1, bytes, false, failure == null);
+                    intakeOf(key.group()).release(key.group(), bytes, failure == null);
                     if (failure != null) {
                       answer.completeExceptionally(failure);
                     } else if (found instanceof HeldBytes held) {
@@ -300,6 +289,7 @@ public final class RequestRouter<T> {
       sweptAt = now;
       sessions.values().forEach(session -> session.closeIfIdle(now));
       sessions.values().removeIf(Session::isClosed);
+      Arrays.stream(intakes).forEach(Intake::forgetIdle);
       shared.preferred.keySet().retainAll(sessions.keySet());
       shared.nearest.clear();
     }
@@ -313,21 +303,32 @@ public final class RequestRouter<T> {
         break;
       }
     }
-    List<Runnable> calls = new ArrayList<>(proposals.size() + 1);
-    calls.add(() -> release(proposals)); // Before the callbacks, which may propose again.
-    calls.addAll(proposals);
-    callbacksOf(proposals.get(0).group).add(calls);
+    callBack(proposals.get(0).group, proposals);
   }
 
-  private void release(List<Proposal> proposals) {
-    long bytes = 0;
-    boolean hasSucceeded = false;
-    for (Proposal proposal : proposals) {
-      bytes += proposal.bytes;
-      hasSucceeded |= Objects.requireNonNull(proposal.result).status() == Status.OK;
+  /** Frees the places of ended proposals, and calls their callbacks after those of a group. */
+  void callBack(GroupKey group, List<Proposal> proposals) {
+    List<Runnable> offers = new ArrayList<>(0);
+    List<Runnable> calls = new ArrayList<>(proposals.size() + 2);
+    calls.add(() -> release(proposals, offers)); // Before the callbacks, which may propose again.
+    calls.addAll(proposals);
+    calls.add(() -> offers.forEach(Runnable::run));
+    callbacksOf(group).add(calls);
+  }
+
+  /** Frees places, and adds a task to {@code offers} for each group in which callers await room. */
+  private static void release(List<Proposal> proposals, List<Runnable> offers) {
+    int start = 0;
+    for (int end = 1; end <= proposals.size(); end++) {
+      GroupKey group = proposals.get(start).admittedFor;
+      if (end == proposals.size() || !proposals.get(end).admittedFor.equals(group)) {
+        Intake intake = Objects.requireNonNull(proposals.get(start).intake);
+        if (intake.release(proposals.subList(start, end))) {
+          offers.add(() -> intake.offerRoom(group));
+        }
+        start = end;
+      }
     }
-    GroupKey group = proposals.get(0).group;
-    intakeOf(group).release(group, proposals.size(), bytes, true, hasSucceeded);
   }
 
   /**

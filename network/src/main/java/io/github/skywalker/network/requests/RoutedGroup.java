@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The handle of a group in a node or a client. It passes each call to a router. Thread: any. */
+/** The handle of a group in a node or a client. It passes each call to a sender. Thread: any. */
 public final class RoutedGroup implements GroupHandle {
 
   /** See {@link Catalog#createGroup}. */
@@ -24,10 +24,13 @@ public final class RoutedGroup implements GroupHandle {
   }
 
   private final GroupKey key;
-  private final RequestRouter<?> router;
+  private final RequestSender sender;
   private final Feeds feeds;
   private final Creation creation;
   private final Duration timeout;
+
+  /** Whether the caller has set the timeout, so that it replaces that of the group. */
+  private final boolean isTimeoutSet;
 
   /**
    * Creates a handle, and sends no message.
@@ -35,12 +38,23 @@ public final class RoutedGroup implements GroupHandle {
    * @throws IllegalArgumentException if no group can have this name
    */
   public RoutedGroup(
-      String name, RequestRouter<?> router, Feeds feeds, Creation creation, Duration timeout) {
+      String name, RequestSender sender, Feeds feeds, Creation creation, Duration timeout) {
+    this(name, sender, feeds, creation, timeout, false);
+  }
+
+  private RoutedGroup(
+      String name,
+      RequestSender sender,
+      Feeds feeds,
+      Creation creation,
+      Duration timeout,
+      boolean isTimeoutSet) {
     this.key = GroupKey.of(Catalog.checkName("the name of a group", name));
-    this.router = router;
+    this.sender = sender;
     this.feeds = feeds;
     this.creation = creation;
     this.timeout = timeout;
+    this.isTimeoutSet = isTimeoutSet;
   }
 
   /** Returns the handle of a client, which also creates its group through the router. */
@@ -72,7 +86,7 @@ public final class RoutedGroup implements GroupHandle {
       throw new IllegalArgumentException(
           "The timeout of " + key + " must be between 1 ms and 1 day; got " + time);
     }
-    return new RoutedGroup(key.name(), router, feeds, creation, time);
+    return new RoutedGroup(key.name(), sender, feeds, creation, time, true);
   }
 
   @Override
@@ -82,30 +96,42 @@ public final class RoutedGroup implements GroupHandle {
 
   @Override
   public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
-    router.propose(key, value, options, timeout, requireNonNull(callback, "callback"));
+    ProposeOptions how =
+        isTimeoutSet && options.timeout().isEmpty() ? options.withTimeout(timeout) : options;
+    sender.propose(key, value, how, timeout, requireNonNull(callback, "callback"));
   }
 
   @Override
   public CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options) {
-    CompletableFuture<ProposeResult> result = router.newFuture(key);
+    CompletableFuture<ProposeResult> result = sender.newFuture(key);
     propose(value, options, result::complete);
     return result;
   }
 
   @Override
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return router.query(key, OptionalInt.empty(), question, consistency, timeout);
+    return sender.query(key, OptionalInt.empty(), question, consistency, timeout);
   }
 
   @Override
   public CompletableFuture<byte[]> query(
       int machineId, byte[] question, ReadConsistency consistency) {
-    return router.query(key, OptionalInt.of(machineId), question, consistency, timeout);
+    return sender.query(key, OptionalInt.of(machineId), question, consistency, timeout);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
-    return router.newFuture(key);
+    return sender.newFuture(key);
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return sender.hasRoom(key);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom() {
+    return sender.awaitRoom(key);
   }
 
   @Override

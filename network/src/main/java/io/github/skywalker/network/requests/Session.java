@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proposals of one sender to one group. They get sequence numbers, and are repeated until the
- * group has executed them or their cancellations. Rules E10, E12.
+ * group has executed them or their cancellations. Rules E10, E12, Q17.
  *
  * <p>Thread: the loop of the router.
  */
 final class Session<T> {
   /** The most proposals that are sent and not answered. */
   static final int MAX_WINDOW = 4_096;
+
+  /** The window that a busy node leaves. */
+  private static final int MIN_BUSY_WINDOW = 16;
 
   private static final int MAX_SENT_BYTES = 4 << 20;
 
@@ -84,8 +87,20 @@ final class Session<T> {
 
   private long sentBytes;
 
-  /** The most proposals in {@link #sent}. It is 1 after a failure, and grows with each reply. */
+  /**
+   * The most proposals in {@link #sent}. It is 1 after a failure, and grows with each reply of a
+   * node that is not busy.
+   */
   private int window;
+
+  /** The last sequence number that was sent before a busy node last halved the window. */
+  private long halvedUpTo;
+
+  /**
+   * The first sequence number of the present attempt for which the node had no place, while it
+   * works on earlier ones; 0 if there is none. Nothing is sent until these are answered.
+   */
+  private long overflowFrom;
 
   /**
    * Creates a session that is not open yet.
@@ -133,7 +148,7 @@ final class Session<T> {
   void add(Proposal proposal, long now) {
     closeIfIdle(now);
     Proposal previous = unreported.peekLast();
-    proposal.deadline = now + proposal.timeoutNanos;
+    proposal.deadline = proposal.admittedAt + proposal.timeoutNanos;
     if (previous != null
         && previous.ifCancelled == null
         && previous.deadline - proposal.deadline > 0) {
@@ -217,7 +232,10 @@ final class Session<T> {
   }
 
   private boolean hasRoom() {
-    return sent.size() < window && sentBytes < MAX_SENT_BYTES && outputs.hasRoom(sent.size());
+    return overflowFrom == 0
+        && sent.size() < window
+        && sentBytes < MAX_SENT_BYTES
+        && outputs.hasRoom(sent.size());
   }
 
   /** Makes the next attempt begin with the oldest unanswered request. */
@@ -232,6 +250,7 @@ final class Session<T> {
       toRepeat.addFirst(sent.removeLast());
     }
     denial = null;
+    overflowFrom = 0;
     sentBytes = 0;
     window = 1;
   }
@@ -268,7 +287,7 @@ final class Session<T> {
       }
       case REFUSED -> refused(reply, now);
       case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> {
-        if (attempts.isPresent(reply)) {
+        if (attempts.isPresent(reply) && !overflows(reply)) {
           attempts.refused(reply, now);
           rewind();
           if (Replies.isHalted(reply)) {
@@ -276,6 +295,25 @@ final class Session<T> {
           }
         }
       }
+    }
+  }
+
+  /** Whether a refusal concerns only the end of the window, so that the attempt can go on. */
+  private boolean overflows(GroupReply refusal) {
+    long accepted = sent.isEmpty() ? 0 : refusal.getSequence() - sent.element().sequence;
+    if (overflowFrom == 0 && accepted > 0 && Replies.isOverloaded(refusal)) {
+      overflowFrom = refusal.getSequence();
+      window = (int) Math.min(window, accepted);
+    }
+    return overflowFrom != 0 && refusal.getSequence() >= overflowFrom;
+  }
+
+  /** Sends the refused proposals to the same node again, when it has answered the earlier ones. */
+  private void continueAfterOverflow() {
+    if (overflowFrom != 0 && answeredUpTo + 1 >= overflowFrom) {
+      int accepted = window;
+      rewind();
+      window = accepted;
     }
   }
 
@@ -301,6 +339,7 @@ final class Session<T> {
       answeredUpTo = 0;
       nextSequence = 1;
       repeatedUpTo = 0;
+      halvedUpTo = 0;
       abandoned.clear();
       repliedAt = now;
       window = MAX_WINDOW;
@@ -318,7 +357,9 @@ final class Session<T> {
       return;
     }
     int count = Math.min(Runs.count(reply), MAX_WINDOW);
-    window = isPresent ? Math.min(MAX_WINDOW, window + count) : window;
+    if (isPresent && overflowFrom == 0) {
+      adaptWindow(reply, count);
+    }
     if (reply.getSequence() + count <= oldest.sequence) {
       return;
     }
@@ -352,6 +393,20 @@ final class Session<T> {
     if (attempts.succeeded(from, reply, now)) {
       rewind();
     }
+    continueAfterOverflow();
+  }
+
+  /** Doubles the window in each round trip, or halves it while the node is busy. */
+  private void adaptWindow(GroupReply reply, int count) {
+    if (!reply.getIsBusy()) {
+      window = Math.min(MAX_WINDOW, window + count);
+      return;
+    }
+    if (reply.getSequence() > halvedUpTo) {
+      halvedUpTo = nextSequence - 1;
+      window = Math.min(window, sent.size()) / 2;
+    }
+    window = Math.max(MIN_BUSY_WINDOW, window);
   }
 
   /**
@@ -430,8 +485,7 @@ final class Session<T> {
   }
 
   private ProposeResult cancelled() {
-    return ProposeResult.of(
-        Status.CANCELLED, attempts.explain("not executed before its deadline, and never will be"));
+    return ProposeResult.of(Status.CANCELLED, attempts.explain(Proposal.TOO_LATE));
   }
 
   /** Ends the proposals with a number. The others get a new session. */

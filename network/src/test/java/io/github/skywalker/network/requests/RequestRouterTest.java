@@ -273,6 +273,34 @@ final class RequestRouterTest {
     assertEquals(0, sent.get(0).getRequestMillis());
   }
 
+  /** Answers the requests that were sent as a busy node does, and returns their number. */
+  private int answerAsBusy() {
+    List<GroupRequest> requests = destinations.takeSent();
+    router.received(
+        NODE,
+        requests.stream()
+            .map(each -> Reply.of(Replies.to(each, GroupReply.Kind.DONE).setIsBusy(true).build()))
+            .toList());
+    return requests.size();
+  }
+
+  @Test
+  void aBusyNodeHalvesTheWindowInEachRoundTripAndGetsNoProposalTwice() {
+    propose(GROUP, result -> {});
+    answerAll(new byte[0]);
+    List<Status> results = new ArrayList<>();
+    for (int i = 0; i < 10_000; i++) {
+      propose(GROUP, result -> results.add(result.status()));
+    }
+
+    List<Integer> busy = Stream.generate(this::answerAsBusy).limit(10).toList();
+    List<Integer> free = Stream.generate(() -> answer(new byte[0])).limit(7).toList();
+
+    assertEquals(List.of(4_096, 2_048, 1_024, 512, 256, 128, 64, 32, 16, 16), busy);
+    assertEquals(List.of(16, 32, 64, 128, 256, 512, 800), free);
+    assertEquals(10_000, results.stream().filter(Status.OK::equals).count());
+  }
+
   @Test
   void repliesThatOverlapAnswerEachProposalOfARunOnceWithItsOwnOutput() {
     openSessionWithRuns();

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
  *   <li>The machines lag too far behind: OVERLOADED.
  *   <li>More proposals wait than the group answers in a short time: OVERLOADED ({@link WaitLimit}).
+ *       The sender of a session has applied such a rule already.
  *   <li>Too many proposals, or too many bytes, wait in the group or on the node: OVERLOADED.
  * </ol>
  *
@@ -154,25 +155,39 @@ public final class ProposalCheck {
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
   @Nullable ProposeResult accept(int bytes, ProposeOptions how, long nanos) {
-    ProposeResult refusal = refusal(bytes, how, nanos);
+    ProposeResult refusal = refusal(bytes, how);
+    if (refusal != null) {
+      return refusal;
+    }
+    return waitLimit.admits(pending.taken(), nanos) ? takePlace(bytes) : waitLimit.refusal();
+  }
+
+  /** Like {@link #accept}, for a proposal that its sender has admitted and numbered. Rule Q17. */
+  @Nullable ProposeResult acceptInSession(int bytes, ProposeOptions how) {
+    ProposeResult refusal = refusal(bytes, how);
     return refusal != null ? refusal : takePlace(bytes);
   }
 
+  /** See {@link WaitLimit#isBusy}. */
+  boolean isBusy(long waitedNanos) {
+    return waitLimit.isBusy(waitedNanos);
+  }
+
   /**
-   * Accepts several proposals without options, or none.
+   * Accepts several proposals of a session without options, or none.
    *
    * @param bytes the size of all of them
    * @param machine 0 for the only machine of the group
    */
-  boolean acceptAll(int count, long bytes, int largest, int machine, long nanos) {
+  boolean acceptAll(int count, long bytes, int largest, int machine) {
     boolean isKnown = machine == 0 ? options.machines().size() == 1 : hasMachine(options, machine);
     ProposeOptions how = ProposeOptions.DEFAULT;
     return isKnown
-        && refusal(largest, machine == 0 ? how : how.withMachine(machine), nanos) == null
+        && refusal(largest, machine == 0 ? how : how.withMachine(machine)) == null
         && pending.take(count, bytes);
   }
 
-  private @Nullable ProposeResult refusal(int bytes, ProposeOptions how, long nanos) {
+  private @Nullable ProposeResult refusal(int bytes, ProposeOptions how) {
     GroupView now = group.get();
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
@@ -223,9 +238,7 @@ public final class ProposalCheck {
     if (unapplied > options.maxUnappliedBytes()) {
       return machinesLag(unapplied);
     }
-    if (!waitLimit.admits(pending.taken(), nanos)) {
-      return waitLimit.refusal();
-    }
+
     return null;
   }
 

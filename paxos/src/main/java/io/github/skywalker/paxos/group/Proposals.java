@@ -167,7 +167,9 @@ public final class Proposals {
     long now = clock.nanos();
     int first = options.machines().get(0).machineId();
     int bytes = value == null ? 0 : value.size();
-    if (accept(bytes, value == null ? how.withMachine(first) : how, callback, now)) {
+    ProposeResult refusal =
+        check.acceptInSession(bytes, value == null ? how.withMachine(first) : how);
+    if (isAccepted(refusal, callback, now)) {
       SessionStep step =
           new SessionStep(
               session,
@@ -202,7 +204,7 @@ public final class Proposals {
       largest = Math.max(largest, value.size());
     }
     if (RunEntry.size(values.size(), bytes) > options.maxValueBytes()
-        || !check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
+        || !check.acceptAll(values.size(), bytes, largest, first.machine())) {
       return false;
     }
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
@@ -216,6 +218,15 @@ public final class Proposals {
         ofLibrary(callback, values.size()),
         now);
     return true;
+  }
+
+  /**
+   * Whether the sender of a session should keep fewer proposals in progress. Rule Q17.
+   *
+   * @param since when the proposal arrived that is answered now
+   */
+  public boolean isBusy(long since) {
+    return check.isBusy(clock.nanos() - since);
   }
 
   private static byte[] encode(SessionStep step, ByteString value) {

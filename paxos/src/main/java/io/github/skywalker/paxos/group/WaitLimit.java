@@ -15,6 +15,9 @@ import java.util.function.LongSupplier;
  * only if the queue stays above it for some time, which allows bursts. It does not apply while the
  * node has few waiting proposals, or while the group answers none, for example without a master.
  *
+ * <p>The proposals of sessions have their numbers already, so a refusal would only repeat them.
+ * Their senders are told to slow down instead: see {@link #isBusy}.
+ *
  * <p>Thread: any.
  */
 final class WaitLimit {
@@ -24,6 +27,9 @@ final class WaitLimit {
 
   /** As long as fewer proposals of all groups wait on the node, none is refused. */
   static final int FREE_ON_NODE = 8192;
+
+  /** After a longer wait, a group is busy even if few proposals wait on the node. */
+  static final long SLOW_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The least limit of a group. */
   private static final int FREE_IN_GROUP = 16;
@@ -97,6 +103,20 @@ final class WaitLimit {
     }
     lastRefusal = now;
     return false;
+  }
+
+  /**
+   * Returns whether the wait of an answered proposal shows a queue that is too long. A sender
+   * doubles its window until it learns of that, so half of {@link #FREE_ON_NODE} counts as many.
+   * Rule Q17.
+   */
+  boolean isBusy(long waitedNanos) {
+    if (waitedNanos <= LONGEST_WAIT_NANOS) {
+      return false;
+    }
+    long queued = waitedNanos - 4 * roundTripNanos.getAsLong();
+    return queued > SLOW_WAIT_NANOS
+        || (queued > LONGEST_WAIT_NANOS && ofNode.taken() >= FREE_ON_NODE / 2);
   }
 
   /** Returns the answer to a proposal for which {@link #admits} has returned false. */

@@ -59,6 +59,17 @@ class WaitLimitTest {
   }
 
   @Test
+  void aGroupIsBusyAfterALongWaitOrAfterAShorterOneAmongManyProposals() {
+    assertFalse(limit.isBusy(WaitLimit.SLOW_WAIT_NANOS));
+    assertTrue(limit.isBusy(WaitLimit.SLOW_WAIT_NANOS + 1));
+    onNode(WaitLimit.FREE_ON_NODE / 2);
+    assertFalse(limit.isBusy(WaitLimit.LONGEST_WAIT_NANOS));
+    assertTrue(limit.isBusy(WaitLimit.LONGEST_WAIT_NANOS + 1));
+    roundTripNanos = WaitLimit.LONGEST_WAIT_NANOS;
+    assertFalse(limit.isBusy(5 * WaitLimit.LONGEST_WAIT_NANOS));
+  }
+
+  @Test
   void fewProposalsOnTheNodeAreNeverRefused() {
     onNode(WaitLimit.FREE_ON_NODE - 1);
     assertEquals(1_000, answer(1_000, WaitLimit.FREE_ON_NODE - 1));

@@ -28,6 +28,7 @@ public final class Timeline implements Clock {
   private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
   private long sequences;
   private long hash;
+  private long workNanos;
   private boolean isInEvent;
   private volatile Thread owner;
 
@@ -71,6 +72,18 @@ public final class Timeline implements Clock {
       fail(new AssertionError("The real thread " + thread + " calls a node in virtual time"));
     }
     return isOwner;
+  }
+
+  /** See {@link VirtualBed#work}. */
+  void addWork(long nanos) {
+    workNanos += nanos;
+  }
+
+  /** Returns the work that was added since the last call. */
+  long takeWork() {
+    long nanos = workNanos;
+    workNanos = 0;
+    return nanos;
   }
 
   /** Adds a detail of the present event to the hash of the run. */

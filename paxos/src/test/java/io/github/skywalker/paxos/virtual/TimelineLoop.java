@@ -13,6 +13,11 @@ final class TimelineLoop implements RunLoop {
   private final long maxDelayNanos;
   private final SplittableRandom delays;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+  /** The time that the present or last task has taken beyond its event. */
+  private long workNanos;
+
+  private long startedAt;
   private boolean isScheduled;
   private boolean isRunning;
   private boolean isClosed;
@@ -40,6 +45,10 @@ final class TimelineLoop implements RunLoop {
   }
 
   private void takeTurn() {
+    if (timeline.nanos() < startedAt + workNanos) {
+      timeline.at(startedAt + workNanos, this::takeTurn);
+      return;
+    }
     isScheduled = false;
     if (!tasks.isEmpty()) {
       run(tasks.remove());
@@ -50,12 +59,15 @@ final class TimelineLoop implements RunLoop {
   private void run(Runnable task) {
     timeline.note(name.hashCode());
     isRunning = true;
+    startedAt = timeline.nanos();
+    var unused = timeline.takeWork();
     try {
       task.run();
     } catch (RuntimeException | Error fault) {
       timeline.fail(new AssertionError("A task of " + name + " has thrown " + fault, fault));
     } finally {
       isRunning = false;
+      workNanos = timeline.takeWork();
     }
   }
 

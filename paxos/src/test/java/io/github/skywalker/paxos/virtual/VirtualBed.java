@@ -60,6 +60,14 @@ public final class VirtualBed implements TestBed {
     current().timeline.advance(time.toNanos());
   }
 
+  /**
+   * Lets the present task take some time, for which its loop runs no further one. The effects of
+   * the task are not delayed.
+   */
+  public static void work(Duration time) {
+    current().timeline.addWork(time.toNanos());
+  }
+
   /** Runs the next event, for a test that checks a condition all the time. */
   public static void step() {
     current().timeline.runOneEvent();

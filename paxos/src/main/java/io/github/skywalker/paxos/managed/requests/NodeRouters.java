@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.NodeSender;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
@@ -32,8 +33,7 @@ import java.util.stream.Stream;
 /**
  * The routers of a node, and its exchange of requests and replies with other nodes. Each group loop
  * routes the requests to its own groups. A reply names the group of its request, and so finds that
- * loop. Requests that name no group by its id count as requests to group 0. The replies in their
- * sessions do name the id, so they are recognized by the session.
+ * loop. Queries by the name of a group count as requests to group 0.
  *
  * <p>Thread: any.
  */
@@ -66,6 +66,7 @@ public final class NodeRouters {
   /** Has its own bounds, and runs no code of the application. */
   private final RequestRouter<Integer> catalog;
 
+  private final NodeSender sender;
   private final Watches<Integer> watches;
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
 
@@ -107,6 +108,12 @@ public final class NodeRouters {
             CATALOG_LIMITS,
             ~seed);
     ofCatalog.all.add(catalog);
+    this.sender =
+        new NodeSender(
+            new GroupsInCatalog(view, options.lease().multipliedBy(2)),
+            this::usersOf,
+            shardOf(0).loop,
+            clock);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
   }
 
@@ -114,14 +121,18 @@ public final class NodeRouters {
     return shards.get(loops.indexOfGroup(group));
   }
 
-  /** Returns the router of the application's requests to a group. */
-  public RequestRouter<Integer> of(int group) {
+  private RequestRouter<Integer> usersOf(int group) {
     return shardOf(group).users;
   }
 
-  /** Returns the router of the application's requests to the names of groups. */
-  public RequestRouter<Integer> ofNames() {
-    return of(0);
+  /** Returns the sender of the application's requests. All groups have the same one. */
+  public NodeSender of(int group) {
+    return sender;
+  }
+
+  /** Returns the sender of the application's requests. */
+  public NodeSender ofNames() {
+    return sender;
   }
 
   /** Returns the router of the commands to the catalog. */
@@ -131,7 +142,7 @@ public final class NodeRouters {
 
   /** Returns the calls of the application to feeds. */
   public FeedCalls feedCalls(Duration timeout) {
-    return (key, call) -> FeedCalls.through(of(key.id()), timeout).call(key, call);
+    return (key, call) -> FeedCalls.through(usersOf(key.id()), timeout).call(key, call);
   }
 
   /** Returns the calls between groups. Their futures complete on the loop of the heartbeats. */
@@ -154,10 +165,8 @@ public final class NodeRouters {
     }
     Map<Integer, List<Reply>> byLoop = new HashMap<>();
     for (GroupReply reply : message.getReplies().getRepliesList()) {
-      int index = loops.indexOfGroup(reply.getGroup());
-      boolean isByName = index != 0 && ofNames().hasSession(reply.getSession());
       byLoop
-          .computeIfAbsent(isByName ? 0 : index, none -> new ArrayList<>())
+          .computeIfAbsent(loops.indexOfGroup(reply.getGroup()), none -> new ArrayList<>())
           .add(Reply.of(reply, resources.storage().results()::hold));
     }
     byLoop.forEach(
@@ -186,7 +195,7 @@ public final class NodeRouters {
 
   /** Called when this node is no longer a member of a group. */
   public void left(int group) {
-    RequestRouter<Integer> router = group == Catalog.GROUP ? catalog : of(group);
+    RequestRouter<Integer> router = group == Catalog.GROUP ? catalog : usersOf(group);
     shardOf(group).loop.execute(() -> router.left(self, GroupKey.of(group)));
   }
 
@@ -197,6 +206,7 @@ public final class NodeRouters {
 
   /** Ends the waiting requests of the application and of operators, and refuses later ones. */
   public CompletableFuture<Void> close(String why) {
+    sender.close(why);
     return CompletableFuture.allOf(
         Stream.concat(shards.stream().map(Shard::users), Stream.of(catalog))
             .map(router -> router.close(why))

@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import java.util.Collections;
 import java.util.List;
@@ -24,13 +25,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of sessions, which go through the log of a group. Thread: any. */
 final class ProposalRequests {
+  private final Clock clock;
   private final ClusterView view;
   private final RequestTargets targets;
   private final ResultSender sender;
   private final OpenAttempts attempts;
 
   ProposalRequests(
-      ClusterView view, RequestTargets targets, ResultSender sender, OpenAttempts attempts) {
+      Clock clock,
+      ClusterView view,
+      RequestTargets targets,
+      ResultSender sender,
+      OpenAttempts attempts) {
+    this.clock = clock;
     this.view = view;
     this.targets = targets;
     this.sender = sender;
@@ -47,6 +54,7 @@ final class ProposalRequests {
         || targets.isFutile(run, row, group)) {
       return false;
     }
+    long since = clock.nanos();
     boolean isAccepted =
         view.hasFormat4()
             && run.getSequence() >= 1
@@ -62,7 +70,7 @@ final class ProposalRequests {
                         run.getAnsweredUpTo(),
                         run.getMachine()),
                     run.getValuesList(),
-                    result -> answerRun(from, run, row, group, result));
+                    result -> answerRun(from, run, row, group, result, since));
     if (isAccepted) {
       attempts.begun(run);
     }
@@ -71,25 +79,37 @@ final class ProposalRequests {
 
   @NotInlined
   private void answerRun(
-      Requester to, GroupRequest run, CatalogGroup row, Group group, ProposeResult result) {
+      Requester to,
+      GroupRequest run,
+      CatalogGroup row,
+      Group group,
+      ProposeResult result,
+      long since) {
     if (result.output() instanceof RunResults results) {
-      answerRun(to, run, group, results.all(), result.detail());
+      answerRun(to, run, group, results.all(), result.detail(), group.proposals().isBusy(since));
     } else {
-      Runs.divide(run).forEach(each -> answerProposal(to, each, row, group, result, failure -> {}));
+      Runs.divide(run)
+          .forEach(each -> answerProposal(to, each, row, group, result, since, failure -> {}));
     }
     attempts.answered(run, Runs.count(run));
   }
 
   /** Sends the results of a run, with one reply for those that differ only in their outputs. */
   private void answerRun(
-      Requester to, GroupRequest run, Group group, List<SessionResult> results, String detail) {
+      Requester to,
+      GroupRequest run,
+      Group group,
+      List<SessionResult> results,
+      String detail,
+      boolean isBusy) {
     int next = 0;
     while (next < results.size()) {
       List<@Nullable Object> outputs = CommonReply.outputs(results, next, sender.maxOutputBytes);
       GroupReply.Builder reply =
           replyOf(run, results.get(next), detail)
               .setSequence(run.getSequence() + next)
-              .setFurther(outputs.size() - 1);
+              .setFurther(outputs.size() - 1)
+              .setIsBusy(isBusy);
       sender.send(to, ResultSender.masterOf(group), reply.setGroup(group.id()), outputs);
       next += outputs.size();
     }
@@ -101,9 +121,13 @@ final class ProposalRequests {
       CatalogGroup row,
       Group group,
       ProposeResult result,
+      long since,
       Consumer<GroupReply> refused) {
     if (result.output() instanceof SessionResult outcome) {
-      GroupReply.Builder reply = replyOf(request, outcome, result.detail()).setGroup(group.id());
+      GroupReply.Builder reply =
+          replyOf(request, outcome, result.detail())
+              .setGroup(group.id())
+              .setIsBusy(group.proposals().isBusy(since));
       sender.send(
           to, ResultSender.masterOf(group), reply, Collections.singletonList(outcome.output()));
       return;
@@ -112,6 +136,9 @@ final class ProposalRequests {
         result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
             ? Replies.refusal(request, result.status(), result.detail())
             : targets.retry(request, row, result.detail());
+    if (result.status() == Status.OVERLOADED) {
+      reply = reply.toBuilder().setStatus(Status.OVERLOADED.name()).build();
+    }
     refused.accept(reply);
     to.reply(reply);
   }
@@ -141,6 +168,7 @@ final class ProposalRequests {
     if (opens ? request.getSequence() != 0 : request.getSequence() < 1) {
       throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
+    long since = clock.nanos();
     group
         .proposals()
         .proposeInSession(
@@ -150,7 +178,7 @@ final class ProposalRequests {
             proposes ? request.getValue() : null,
             proposes ? optionsOf(from, request) : ProposeOptions.DEFAULT,
             result -> {
-              answerProposal(from, request, row, group, result, refused);
+              answerProposal(from, request, row, group, result, since, refused);
               attempts.answered(request, 1);
             });
     attempts.begun(request);

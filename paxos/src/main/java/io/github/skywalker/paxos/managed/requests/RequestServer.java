@@ -77,7 +77,7 @@ public final class RequestServer {
     this.targets = new RequestTargets(view, nearest);
     this.gate = new ClientGate(feeds.rights, view, targets);
     ResultSender sender = new ResultSender(resources.options(), view, targets, attempts);
-    this.proposals = new ProposalRequests(view, targets, sender, attempts);
+    this.proposals = new ProposalRequests(resources.clock(), view, targets, sender, attempts);
     this.calls = new CallRequests(resources, view, nearest, feeds, targets, sender, attempts);
     for (GroupRequest.Kind kind : GroupRequest.Kind.values()) {
       handlers.put(kind, handlerOf(kind));

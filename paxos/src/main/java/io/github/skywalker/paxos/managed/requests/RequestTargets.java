@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the group of a request, and tells a sender why and where it must ask again. Thread: any.
  */
 final class RequestTargets {
+  static final String SILENT_CATALOG = "the catalog does not answer";
+
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final AtomicInteger turn = new AtomicInteger();
@@ -61,10 +63,7 @@ final class RequestTargets {
     if (request.getName().isEmpty() && view.catalog().isDeleted(request.getGroup())) {
       from.reply(noGroup(request));
     } else if (catalog == null) {
-      from.reply(
-          again
-              .setDetail("node " + view.self() + " has not joined a cluster yet, or is closing")
-              .build());
+      from.reply(again.setDetail(notJoined(view.self())).build());
     } else {
       var unused =
           catalog
@@ -75,25 +74,29 @@ final class RequestTargets {
                     if (failure == null && find(from, request) == null) {
                       from.reply(noGroup(request));
                     } else {
-                      from.reply(
-                          again
-                              .setDetail(failure == null ? "" : "the catalog does not answer")
-                              .build());
+                      from.reply(again.setDetail(failure == null ? "" : SILENT_CATALOG).build());
                     }
                   });
     }
   }
 
+  static String notJoined(int node) {
+    return "node " + node + " has not joined a cluster yet, or is closing";
+  }
+
   private static GroupReply noGroup(GroupRequest request) {
-    String name = request.getName();
-    String detail =
-        name.isEmpty()
-            ? "the cluster has no group with the id "
-                + request.getGroup()
-                + ": it was deleted or recovered, or never created"
-            : CatalogCommands.noGroup(
-                name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
+    String detail = describeAbsent(GroupKey.of(request));
     return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();
+  }
+
+  static String describeAbsent(GroupKey group) {
+    String name = group.name();
+    return group.hasId()
+        ? "the cluster has no group with the id "
+            + group.id()
+            + ": it was deleted or recovered, or never created"
+        : CatalogCommands.noGroup(
+            name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
   }
 
   GroupReply notServed(GroupRequest request, CatalogGroup row, @Nullable Group group) {

@@ -1,5 +1,8 @@
 package io.github.skywalker.testkit.sim.loads;
 
+import com.google.common.collect.ImmutableList;
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -36,6 +39,17 @@ public final class RoutedClients {
   private static final int MAX_BURST = 6;
   private static final List<ReadConsistency> CONSISTENCIES = List.of(ReadConsistency.values());
 
+  /** The ways to propose, which take turns. All of them have one order. Rule E16. */
+  private enum Way {
+    ID,
+    NAME,
+    /** The call that a typed handle makes. */
+    FUTURE,
+    UNTIL_KNOWN;
+
+    static final ImmutableList<Way> ALL = ImmutableList.of(NAME, ID, FUTURE, ID, UNTIL_KNOWN);
+  }
+
   private final Script script;
   private final Agenda agenda;
   private final Judge judge;
@@ -53,6 +67,9 @@ public final class RoutedClients {
 
   /** Gets each proposal too; null if the machines have no releases. */
   private final ReleasedMachines releases;
+
+  /** The names of the groups that the actions of the agenda have used, by id. */
+  private final Map<Integer, String> names = new TreeMap<>();
 
   /** The history that new groups continue; null if each has its own. */
   private GroupHistory recovered;
@@ -137,6 +154,7 @@ public final class RoutedClients {
           CatalogOperator.Created group = operator.anyGroup(random);
           if (group != null) {
             agenda.note("host %d, group %d", host.id(), group.id);
+            names.put(group.id, group.name);
             host.call(() -> request.send(random, host, group));
           }
         });
@@ -200,18 +218,41 @@ public final class RoutedClients {
       ProposeCallback callback) {
     GroupHistory history = history(group, options.machineId().orElse(script.swarm.machineId(0)));
     AtomicBoolean hasReturned = new AtomicBoolean();
-    Script.node(host)
-        .propose(
-            group,
-            payload,
-            options,
-            result -> {
-              Payload.reuse(payload);
-              figures.count("routed proposal: " + result.status());
-              history.answered(number, result, !hasReturned.get());
-              callback.done(result);
-            });
+    // The last tasks of a run give names to other ids.
+    boolean hasName = names.containsKey(group) && !agenda.hasStopped();
+    Way way = hasName ? Way.ALL.get(number % Way.ALL.size()) : Way.ID;
+    ProposeCallback checked =
+        result -> {
+          Payload.reuse(payload);
+          figures.count("routed proposal: " + result.status());
+          // Nothing links the name of a deleted group to the earlier proposals to its id.
+          boolean hasNoGroup = way != Way.ID && result.status() == Status.INVALID_NODE;
+          history.answered(number, result, !hasReturned.get() || hasNoGroup);
+          callback.done(result);
+        };
+    Node node = Script.node(host);
+    if (way == Way.ID) {
+      node.propose(group, payload, options, checked);
+    } else {
+      GroupHandle handle = node.group(names.get(group));
+      switch (way) {
+        case FUTURE -> then(handle.propose(payload, options), checked);
+        case UNTIL_KNOWN -> then(handle.proposeUntilKnown(payload, options), checked);
+        default -> handle.propose(payload, options, checked);
+      }
+    }
     hasReturned.set(true);
+  }
+
+  private void then(CompletableFuture<ProposeResult> result, ProposeCallback callback) {
+    var unused =
+        result
+            .thenAccept(callback::done)
+            .exceptionally(
+                fault -> {
+                  judge.fail("no task throws", "the result of a proposal: %s", fault);
+                  return null;
+                });
   }
 
   /** Lets values be executed one after the other, and checks that a query sees all executions. */

@@ -1,0 +1,205 @@
+package io.github.skywalker.network.requests;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admitted proposals of a node to names and ids that its copy of the catalog lacks. A name and
+ * an id may turn out to be one group, so their proposals wait here until the copy tells. Rule E16.
+ *
+ * <p>Thread: any. The fields are guarded by this object.
+ */
+final class HeldProposals {
+  /** The period of the checks of the catalog and the deadlines, while proposals wait. */
+  private static final long TICK_NANOS = 20_000_000;
+
+  /** A proposal with its place in the order of all calls. */
+  private record Held(long number, Proposal proposal) {}
+
+  private final KnownGroups groups;
+  private final IntFunction<RequestRouter<?>> routers;
+  private final RunLoop loop;
+  private final Clock clock;
+
+  /** Has no empty queues. */
+  private final Map<GroupKey, ArrayDeque<Held>> queues = new LinkedHashMap<>();
+
+  /** Becomes true only after the last proposals were passed on. Read without the lock. */
+  private volatile boolean isEmpty = true;
+
+  private long added;
+
+  /** The copy has caught up after the calls up to this number. */
+  private long caughtUpFor;
+
+  private boolean isCatchingUp;
+  private boolean ticks;
+  private String trouble = "the catalog does not answer";
+  private @Nullable String closed;
+
+  HeldProposals(
+      KnownGroups groups, IntFunction<RequestRouter<?>> routers, RunLoop loop, Clock clock) {
+    this.groups = groups;
+    this.routers = routers;
+    this.loop = loop;
+    this.clock = clock;
+  }
+
+  /** Admits and holds a proposal, or returns its refusal. */
+  synchronized @Nullable ProposeResult add(Proposal proposal) {
+    if (closed != null) {
+      return ProposeResult.of(Status.INVALID_NODE, closed);
+    }
+    GroupKey key = proposal.group;
+    ProposeResult refusal = routers.apply(key.id()).intakeOf(key).admit(proposal, Limits.NONE);
+    if (refusal == null) {
+      queues.computeIfAbsent(key, absent -> new ArrayDeque<>()).add(new Held(++added, proposal));
+      isEmpty = false;
+      if (!ticks) {
+        ticks = true;
+        loop.execute(this::tick);
+      }
+    }
+    return refusal;
+  }
+
+  /** Passes the proposals to the id and to the name of a known group to its router. */
+  void release(int id) {
+    if (!isEmpty) {
+      release(id, groups.nameOf(id));
+    }
+  }
+
+  private synchronized void release(int id, @Nullable String name) {
+    List<Held> all = new ArrayList<>(0);
+    take(GroupKey.of(id), all);
+    if (name != null) {
+      take(GroupKey.of(name), all);
+    }
+    inOrder(all).forEach(proposal -> passOn(proposal, id));
+    isEmpty = queues.isEmpty();
+  }
+
+  private void take(GroupKey key, List<Held> into) {
+    ArrayDeque<Held> queue = queues.remove(key);
+    if (queue != null) {
+      into.addAll(queue);
+    }
+  }
+
+  private void passOn(Proposal proposal, int id) {
+    proposal.group = GroupKey.of(id);
+    routers.apply(id).intakeOf(proposal.group).submit(proposal);
+  }
+
+  private static List<Proposal> inOrder(List<Held> some) {
+    return some.stream()
+        .sorted(Comparator.comparingLong(Held::number))
+        .map(Held::proposal)
+        .toList();
+  }
+
+  /** Thread: the loop. */
+  private void tick() {
+    long upTo;
+    synchronized (this) {
+      check();
+      ticks = !queues.isEmpty();
+      if (ticks) {
+        loop.at(clock.nanos() + TICK_NANOS, this::tick);
+      }
+      if (!ticks || isCatchingUp) {
+        return;
+      }
+      isCatchingUp = true;
+      upTo = added;
+    }
+    var unused = groups.catchUp().whenCompleteAsync((done, why) -> caughtUp(upTo, why), loop);
+  }
+
+  private synchronized void caughtUp(long upTo, @Nullable Throwable failure) {
+    isCatchingUp = false;
+    if (failure == null) {
+      caughtUpFor = upTo;
+    } else {
+      trouble = String.valueOf(Throwables.getRootCause(failure).getMessage());
+    }
+    check();
+  }
+
+  /** Passes on the proposals whose groups are known now, and ends those that cannot wait. */
+  private void check() {
+    List<Held> ended = new ArrayList<>(0);
+    for (GroupKey key : List.copyOf(queues.keySet())) {
+      int id = key.hasId() ? key.id() : idOf(key);
+      if (!key.hasId() && id != KnownGroups.NO_ID) {
+        release(id, key.name());
+      } else if (key.hasId() && groups.knows(id)) {
+        release(id);
+      } else if (queues.containsKey(key)) {
+        endUnknown(key, ended);
+      }
+    }
+    isEmpty = queues.isEmpty();
+    report(ended);
+  }
+
+  /** Groups must serve without the catalog, so an old id counts after half of the timeout. */
+  private int idOf(GroupKey name) {
+    ArrayDeque<Held> queue = queues.get(name);
+    Proposal first = queue == null ? null : queue.element().proposal;
+    return first != null && clock.nanos() - first.admittedAt >= first.timeoutNanos / 2
+        ? groups.lastIdOf(name.name())
+        : groups.idOf(name.name());
+  }
+
+  private void endUnknown(GroupKey key, List<Held> ended) {
+    ArrayDeque<Held> queue = requireNonNull(queues.get(key));
+    long now = clock.nanos();
+    for (Held next = queue.peek(); next != null; next = queue.peek()) {
+      Proposal proposal = next.proposal;
+      if (next.number <= caughtUpFor) {
+        proposal.end(ProposeResult.of(Status.INVALID_NODE, groups.describeAbsent(key)));
+      } else if (now - proposal.admittedAt >= proposal.timeoutNanos) {
+        proposal.end(
+            ProposeResult.of(
+                Status.CANCELLED, Proposal.TOO_LATE + "; the last attempt failed: " + trouble));
+      } else {
+        return;
+      }
+      ended.add(queue.remove());
+    }
+    queues.remove(key);
+  }
+
+  /** Uses one queue of callbacks for all groups, which keeps the order of a name and an id. */
+  private void report(List<Held> ended) {
+    if (!ended.isEmpty()) {
+      routers.apply(0).callBack(GroupKey.of(0), inOrder(ended));
+    }
+  }
+
+  /** Ends all proposals, and refuses later ones. */
+  synchronized void close(String why) {
+    closed = why;
+    List<Held> all = queues.values().stream().flatMap(ArrayDeque::stream).toList();
+    queues.clear();
+    isEmpty = true;
+    all.forEach(each -> each.proposal.end(ProposeResult.of(Status.UNAVAILABLE, why)));
+    loop.execute(() -> report(all));
+  }
+}

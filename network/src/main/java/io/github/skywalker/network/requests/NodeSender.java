@@ -1,0 +1,114 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/**
+ * Passes the requests of a node's application to the routers of its group loops. It replaces the
+ * name in a proposal by the id. So all proposals to a group have one session, one order, and the
+ * limits and the timeout of the group. Rule E16.
+ *
+ * <p>Thread: any.
+ */
+public final class NodeSender implements RequestSender {
+  private final KnownGroups groups;
+  private final IntFunction<RequestRouter<?>> routers;
+  private final HeldProposals held;
+
+  /**
+   * Creates a sender.
+   *
+   * @param routers returns the router of a group by its id. That of id 0 also takes names.
+   * @param loop the loop of that router
+   */
+  public NodeSender(
+      KnownGroups groups, IntFunction<RequestRouter<?>> routers, RunLoop loop, Clock clock) {
+    this.groups = groups;
+    this.routers = routers;
+    this.held = new HeldProposals(groups, routers, loop, clock);
+  }
+
+  /** Returns the key with the id of a group, if that is known. */
+  private GroupKey resolve(GroupKey group) {
+    int id = group.hasId() ? KnownGroups.NO_ID : groups.idOf(group.name());
+    return id == KnownGroups.NO_ID ? group : GroupKey.of(id);
+  }
+
+  @Override
+  public void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback) {
+    GroupKey key = resolve(group);
+    GroupOptions own = key.hasId() ? groups.optionsOf(key.id()) : null;
+    Proposal proposal =
+        new Proposal(key, value, how, own == null ? timeout : own.proposeTimeout(), callback);
+    ProposeResult refusal;
+    if (own != null || (key.hasId() && groups.knows(key.id()))) {
+      held.release(key.id());
+      Limits limits =
+          own == null ? Limits.NONE : new Limits(own.maxPendingProposals(), own.maxPendingBytes());
+      refusal = routers.apply(key.id()).intakeOf(key).propose(proposal, limits);
+    } else {
+      refusal = held.add(proposal);
+    }
+    proposal.reportIfRefused(refusal);
+  }
+
+  /** Calls the other {@code propose}, which finds the limits of the group itself. */
+  public void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      Limits unused,
+      ProposeCallback callback) {
+    propose(group, value, how, timeout, callback);
+  }
+
+  /** Queries have no order, so the node that answers one finds the group of its name. */
+  @Override
+  public CompletableFuture<byte[]> query(
+      GroupKey group,
+      OptionalInt machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration timeout) {
+    return routers.apply(group.id()).query(group, machine, question, consistency, timeout);
+  }
+
+  @Override
+  public <R> CompletableFuture<R> newFuture(GroupKey group) {
+    GroupKey key = resolve(group);
+    return routers.apply(key.id()).newFuture(key);
+  }
+
+  @Override
+  public boolean hasRoom(GroupKey group) {
+    GroupKey key = resolve(group);
+    return routers.apply(key.id()).hasRoom(key);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom(GroupKey group) {
+    GroupKey key = resolve(group);
+    return routers.apply(key.id()).awaitRoom(key);
+  }
+
+  /** Ends the proposals that no router has got yet. Call it before the routers are closed. */
+  public void close(String why) {
+    held.close(why);
+  }
+}

@@ -1,0 +1,198 @@
+package io.github.skywalker.network.requests;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Rule E16, with one group, a catalog that the test plays, and room for four requests. */
+final class NodeSenderTest {
+  private static final int ID = 7;
+  private static final GroupKey BY_ID = GroupKey.of(ID);
+  private static final GroupKey BY_NAME = GroupKey.of("a");
+
+  private final ManualLoop loop = new ManualLoop();
+  private final List<Integer> executed = new ArrayList<>();
+  private final List<String> results = new ArrayList<>();
+  private final List<CompletableFuture<Void>> catchUps = new ArrayList<>();
+  private final RequestRouter<String> router =
+      new RequestRouter<>(loop, loop, new Replica(), loop, new RequestRouter.Limits(4, 100), 1);
+  private final NodeSender sender = new NodeSender(new Copy(), id -> router, loop, loop);
+  private boolean isKnown;
+  private boolean isOld;
+  private int proposed;
+
+  private final class Copy implements KnownGroups {
+    @Override
+    public int idOf(String name) {
+      return isOld ? NO_ID : lastIdOf(name);
+    }
+
+    @Override
+    public int lastIdOf(String name) {
+      return isKnown && name.equals(BY_NAME.name()) ? ID : NO_ID;
+    }
+
+    @Override
+    public String nameOf(int id) {
+      return knows(id) ? BY_NAME.name() : null;
+    }
+
+    @Override
+    public boolean knows(int id) {
+      return isKnown && id == ID;
+    }
+
+    @Override
+    public GroupOptions optionsOf(int id) {
+      return null;
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp() {
+      catchUps.add(new CompletableFuture<>());
+      return catchUps.get(catchUps.size() - 1);
+    }
+
+    @Override
+    public String describeAbsent(GroupKey group) {
+      return "no " + group;
+    }
+  }
+
+  private final class Replica implements Destinations<String> {
+    @Override
+    public String pick(GroupKey group, String preferred, String failed) {
+      assertEquals(BY_ID, group);
+      return "node";
+    }
+
+    @Override
+    public String find(Member node) {
+      return null;
+    }
+
+    @Override
+    public void send(String node, GroupRequest whole) {
+      for (GroupRequest request : Runs.fit(whole, false, 0)) {
+        boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
+        if (!opens) {
+          executed.add((int) request.getValue().byteAt(0));
+        }
+        GroupReply reply =
+            Replies.to(request, opens ? GroupReply.Kind.OPENED : GroupReply.Kind.DONE).build();
+        loop.execute(() -> router.received(node, List.of(Reply.of(reply))));
+      }
+    }
+
+    @Override
+    public String trouble() {
+      return "";
+    }
+  }
+
+  private void propose(GroupKey... groups) {
+    for (GroupKey group : groups) {
+      int number = ++proposed;
+      sender.propose(
+          group,
+          new byte[] {(byte) number},
+          ProposeOptions.DEFAULT,
+          ofSeconds(10),
+          result -> results.add(number + " " + result.status()));
+    }
+    loop.run();
+  }
+
+  @Test
+  void aCallToAGroupThatHasJustBecomeKnownFollowsThoseThatWait() {
+    propose(BY_NAME, BY_ID, BY_NAME);
+    isKnown = true;
+
+    propose(BY_ID);
+
+    assertEquals(List.of(1, 2, 3, 4), executed);
+    assertEquals(List.of("1 OK", "2 OK", "3 OK", "4 OK"), results);
+    propose(BY_ID, BY_ID, BY_ID, BY_ID);
+    assertEquals(8, executed.size(), "all places are free again");
+  }
+
+  @Test
+  void withoutTheCatalogANameGetsItsLastIdAfterHalfOfTheTimeout() {
+    isKnown = true;
+    isOld = true;
+    propose(BY_NAME);
+    loop.advance(ofMillis(4_900));
+    assertEquals(List.of(), executed);
+
+    loop.advance(ofMillis(200));
+
+    assertEquals(List.of("1 OK"), results);
+  }
+
+  @Test
+  void anUnknownNameDelaysNoOtherGroup() {
+    isKnown = true;
+
+    propose(GroupKey.of("b"), BY_NAME);
+
+    assertEquals(List.of("2 OK"), results);
+  }
+
+  @Test
+  void aGroupIsAbsentOnlyIfTheCopyHasCaughtUpSinceTheCall() {
+    propose(BY_NAME);
+    propose(BY_NAME);
+    catchUps.get(0).complete(null);
+    loop.advance(ofMillis(100));
+    assertEquals(List.of("1 INVALID_NODE"), results);
+
+    isKnown = true;
+    loop.advance(ofMillis(100));
+
+    assertEquals(List.of("1 INVALID_NODE", "2 OK"), results);
+  }
+
+  @Test
+  void proposalsThatWaitForTheCatalogAreBoundedAndEndInOrderAtTheirDeadline() {
+    propose(BY_NAME, BY_ID, BY_NAME, BY_ID, BY_NAME);
+    assertFalse(sender.hasRoom(BY_NAME));
+    CompletableFuture<Void> room = sender.awaitRoom(BY_NAME);
+    loop.advance(ofMillis(9_900));
+    assertEquals(List.of("5 OVERLOADED"), results);
+    assertFalse(room.isDone());
+
+    loop.advance(ofMillis(200));
+
+    assertEquals(
+        List.of("5 OVERLOADED", "1 CANCELLED", "2 CANCELLED", "3 CANCELLED", "4 CANCELLED"),
+        results);
+    assertTrue(room.isDone());
+  }
+
+  @Test
+  void aCloseEndsTheProposalsAndTheWaitsForRoom() {
+    propose(BY_NAME, BY_NAME);
+    CompletableFuture<Void> room = sender.awaitRoom(BY_NAME);
+
+    sender.close("closed");
+    var unused = router.close("closed");
+    loop.run();
+    propose(BY_NAME);
+
+    assertEquals(List.of("1 UNAVAILABLE", "2 UNAVAILABLE", "3 INVALID_NODE"), results);
+    assertTrue(room.isDone());
+    assertTrue(sender.awaitRoom(BY_NAME).isDone());
+  }
+}

@@ -1,0 +1,91 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.KnownGroups;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.proto.CatalogGroup;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the groups of this node's proposals in its copy of the catalog. Thread: any. */
+final class GroupsInCatalog implements KnownGroups {
+  private final ClusterView view;
+  private final Duration catchUpTime;
+
+  /**
+   * Whether the copy has caught up since the start, or has tried that. Until then, a name may still
+   * have the id of a deleted group.
+   */
+  private volatile boolean trustsNames;
+
+  /**
+   * Creates the groups of a node that starts.
+   *
+   * @param catchUpTime limits a wait for the catalog, since groups must serve without it. Rule G10.
+   */
+  GroupsInCatalog(ClusterView view, Duration catchUpTime) {
+    this.view = view;
+    this.catchUpTime = catchUpTime;
+  }
+
+  @Override
+  public int idOf(String name) {
+    boolean isTrusted = trustsNames; // Read first, since it says nothing about an earlier row.
+    int id = lastIdOf(name);
+    return id != NO_ID && (isTrusted || view.local(id) != null) ? id : NO_ID;
+  }
+
+  @Override
+  public int lastIdOf(String name) {
+    CatalogGroup row = view.catalog().group(name);
+    return row == null ? NO_ID : row.getId();
+  }
+
+  @Override
+  public @Nullable String nameOf(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row == null ? null : row.getName();
+  }
+
+  @Override
+  public boolean knows(int id) {
+    return view.catalog().group(id) != null || view.catalog().isDeleted(id);
+  }
+
+  @Override
+  public @Nullable GroupOptions optionsOf(int id) {
+    Group own = view.local(id);
+    return own == null ? null : own.options();
+  }
+
+  @Override
+  public CompletableFuture<?> catchUp() {
+    Group catalog = view.local(Catalog.GROUP);
+    if (catalog == null) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.UNAVAILABLE, RequestTargets.notJoined(view.self())));
+    }
+    return catalog
+        .reads()
+        .libraryBarrier(catchUpTime)
+        .handle(
+            (applied, failure) -> {
+              trustsNames = true;
+              if (failure != null) {
+                throw new NodeException(Status.UNAVAILABLE, RequestTargets.SILENT_CATALOG);
+              }
+              return applied;
+            });
+  }
+
+  @Override
+  public String describeAbsent(GroupKey group) {
+    return RequestTargets.describeAbsent(group);
+  }
+}
