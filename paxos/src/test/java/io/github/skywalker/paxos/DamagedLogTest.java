@@ -18,7 +18,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
-import io.github.skywalker.paxos.node.LogWatch;
+import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.LogRecord;

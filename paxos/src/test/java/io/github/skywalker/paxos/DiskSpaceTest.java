@@ -12,7 +12,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.node.LogWatch;
+import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.LogLines;

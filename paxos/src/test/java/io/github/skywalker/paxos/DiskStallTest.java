@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.node.LogWatch;
+import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.testkit.disk.CrashDisk;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.monitoring.StatisticsCodec;
+import io.github.skywalker.paxos.controllers.health.StatisticsCodec;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
-import io.github.skywalker.paxos.monitoring.CertificateCheck;
+import io.github.skywalker.paxos.controllers.health.CertificateCheck;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.codec.MessageCodec;
-import io.github.skywalker.paxos.monitoring.ReportCodec;
+import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ResultField;

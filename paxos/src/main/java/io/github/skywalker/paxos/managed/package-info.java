@@ -7,9 +7,9 @@
  * All steps can be repeated.
  *
  * <p>{@link io.github.skywalker.paxos.managed.ManagedNode} builds the parts. This package also has
- * the joining, and the calls of operators. It uses all its subpackages, which use each other in one
- * direction: {@code replicas} uses {@code moves}; {@code moves}, {@code requests} and {@code
- * messages} use {@code catalog}; and that uses {@code placement}.
+ * the joining, and the calls of operators. Its subpackages use each other in one direction: {@code
+ * requests} and {@code messages} use {@code catalog}, and that uses {@code placement}. The
+ * replicas, the moves and the couriers are in {@link io.github.skywalker.paxos.controllers}.
  */
 @NullMarked
 package io.github.skywalker.paxos.managed;

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.codec.Phase2Codec;
+import io.github.skywalker.paxos.controllers.disk.WitnessLog;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.group.Group;

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.virtual;
 
-import io.github.skywalker.paxos.monitoring.HealthCheck.Kind;
+import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import java.io.Closeable;

@@ -19,7 +19,8 @@ import java.util.function.IntFunction;
 public record MessageCalls(IntFunction<RequestRouter<Integer>> routers, Duration timeout) {
 
   /** Delivers messages, and returns the results of the first ones. */
-  CompletableFuture<MessageAnswer> deliver(int group, MessageCall.Delivery.Builder delivery) {
+  public CompletableFuture<MessageAnswer> deliver(
+      int group, MessageCall.Delivery.Builder delivery) {
     return call(group, MessageCall.newBuilder().setDeliver(delivery));
   }
 

@@ -29,7 +29,7 @@ public final class MessageHolds {
   }
 
   /** Whether couriers must begin no step. Thread: any. */
-  boolean areInForce(long now) {
+  public boolean areInForce(long now) {
     Collection<MessageHold> holds = view.catalog().messageHolds().values();
     return !holds.isEmpty() && holds.stream().anyMatch(hold -> !hasExpired(hold, now));
   }

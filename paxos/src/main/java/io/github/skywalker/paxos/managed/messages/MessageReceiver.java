@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record MessageReceiver(Group group) {
 
   /** The most bytes of the results of one delivery. The sender asks again for the others. */
-  static final int MAX_RESULT_BYTES = 256 << 10;
+  public static final int MAX_RESULT_BYTES = 256 << 10;
 
   /** Executes the messages that are new, and returns the results of the first ones. */
   public CompletableFuture<MessageAnswer> deliver(MessageCall.Delivery delivery) {

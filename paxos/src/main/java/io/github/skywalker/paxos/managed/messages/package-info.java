@@ -1,5 +1,5 @@
 /**
- * Delivers the messages between groups, pauses them for backups, and finds those that a recovery
+ * Receives the messages between groups, pauses them for backups, and finds those that a recovery
  * has lost.
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.managed.requests;
 
+import io.github.skywalker.paxos.controllers.masters.Distances;
+import io.github.skywalker.paxos.controllers.masters.LinkWatch;
+import io.github.skywalker.paxos.controllers.masters.Links;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.masters.Distances;
-import io.github.skywalker.paxos.masters.LinkWatch;
-import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.paxos.masters.Distances;
+import io.github.skywalker.paxos.controllers.masters.Distances;
 import io.github.skywalker.proto.CatalogNode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,0 +1,396 @@
+package io.github.skywalker.paxos.controllers.disk;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
+import io.github.skywalker.paxos.checkpoint.FetchProgress;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.controllers.Tally;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.peers.FullDisks;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.space.Demands;
+import io.github.skywalker.paxos.space.Division;
+import io.github.skywalker.paxos.space.GroupUsage;
+import io.github.skywalker.paxos.space.MachineShare;
+import io.github.skywalker.paxos.space.Measurement;
+import io.github.skywalker.paxos.space.Order;
+import io.github.skywalker.paxos.space.UsageSums;
+import io.github.skywalker.paxos.space.VolumePlan;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.Clock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures the disk and the groups of a node for its {@link VolumePlan}, and carries out the orders
+ * of that plan. It decides nothing.
+ *
+ * <p>Thread: heartbeat loop, and the loop for slow tasks for all that reads from the disk. The plan
+ * is guarded by its own lock.
+ */
+public final class VolumeKeeper {
+
+  /** The pause after a review, as a multiple of its duration. */
+  private static final int PAUSE_FACTOR = 4;
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeKeeper.class);
+
+  /** The purposes of a measurement of a group. Each one needs more than the one before. */
+  private enum Detail {
+    SUMS,
+    ORDERS,
+    /** Reads from the disk. */
+    REVIEW
+  }
+
+  private final NodeResources resources;
+  private final Member self;
+  private final LogStore store;
+  private final Loops loops;
+  private final Clock clock;
+  private final Map<Integer, Group> groups;
+  private final FullDisks fullDisks;
+  private final FetchProgress transfers;
+  private final CheckpointTurns turns;
+  private final VolumePlan plan;
+  private final MachineShare share;
+  private final UsageSums sums = new UsageSums();
+  private final Tally<GroupUsage> tally;
+
+  /** The newest batch of the log at the last division, if that is settled; otherwise -1. */
+  private long settledAtBatch = -1;
+
+  /** Guarded by the plan. */
+  private boolean isClosed;
+
+  private boolean hasBegun;
+  private boolean isCleaningLogged;
+  private volatile boolean isMeasuring;
+  private volatile boolean isFull;
+
+  /* Thread: the loop for slow tasks. */
+  private long reviewAt;
+  private boolean isTrimmingLogged;
+
+  /** Creates the keeper of a node, with a view of its open groups. */
+  public VolumeKeeper(NodeServices services, Map<Integer, Group> groups) throws IOException {
+    NodeOptions options = services.resources().options();
+    this.resources = services.resources();
+    this.self = options.self();
+    this.store = resources.storage().log();
+    this.loops = resources.loops();
+    this.clock = resources.clock();
+    this.groups = groups;
+    this.fullDisks = services.peers().shortages().disks();
+    this.transfers = services.peers().checkpoints().progress();
+    this.turns = new CheckpointTurns(clock);
+    this.plan = new VolumePlan(options.diskReserveBytes());
+    this.share =
+        options.storage() == NodeOptions.Storage.MEMORY
+            ? new MachineShare()
+            : resources.world().machineShare(options.dataDirectory());
+    this.reviewAt = clock.nanos();
+    this.tally =
+        resources
+            .changes()
+            .subscribe("volume")
+            .withProgress()
+            .tally(
+                id -> usage(id, Detail.SUMS),
+                new Tally.Sums<>() {
+                  @Override
+                  public void count(int group, GroupUsage usage, int sign) {
+                    sums.count(usage, sign);
+                  }
+
+                  @Override
+                  public boolean isMoving(GroupUsage usage) {
+                    return usage.isBusy();
+                  }
+                });
+  }
+
+  /** Returns the warning about a full disk; empty if it is not full. Thread: any. */
+  public String warning() {
+    return isFull
+        ? "the disk has no space for a larger state"
+            + contents()
+            + ". Its groups may refuse commands that add data, or continue without this node."
+            + " Delete data, or enlarge the disk"
+        : "";
+  }
+
+  /** Names the contents of a nearly full disk in parentheses; empty if unknown. Thread: any. */
+  String contents() {
+    synchronized (plan) {
+      return plan.contents().isEmpty() ? "" : " (" + plan.contents() + ")";
+    }
+  }
+
+  /** Called after each heartbeat. The first one precedes the values of other nodes. */
+  public void afterBeat() {
+    if (!hasBegun) {
+      hasBegun = true;
+      tally.update();
+      divide(false, Set.of());
+      settledAtBatch = -1;
+    }
+  }
+
+  /** Called periodically. A node with enough space visits only the groups that have changed. */
+  void check(boolean logLacksSpace) {
+    tally.update();
+    Set<Integer> toClean = store.groupsToClean();
+    boolean isActive =
+        store.isDiskNearlyFull()
+            || logLacksSpace
+            || isFull
+            || !toClean.isEmpty()
+            || transfers.arrivingBytes() > 0
+            || store.newestBatch() != settledAtBatch;
+    if (isActive) {
+      divide(logLacksSpace, toClean);
+    }
+    synchronized (plan) {
+      isActive |= plan.needsMeasurements();
+    }
+    if (isActive && !isMeasuring) {
+      isMeasuring = true;
+      loops.slowTasks().execute(this::measure);
+    }
+  }
+
+  /** Called when the node closes. Thread: any. */
+  public void close() {
+    synchronized (plan) {
+      isClosed = true;
+      share.withhold(plan, 0);
+    }
+  }
+
+  private void divide(boolean logLacksSpace, Set<Integer> toClean) {
+    long batch = store.newestBatch();
+    boolean isNearlyFull = store.isDiskNearlyFull();
+    boolean isShort = isNearlyFull || logLacksSpace || isFull();
+    List<GroupUsage> usages =
+        usages(isShort ? groups.keySet() : new TreeSet<>(toClean), Detail.ORDERS);
+    Demands demands =
+        new Demands(
+            clock.nanos(),
+            isNearlyFull,
+            logLacksSpace,
+            toClean,
+            transfers.arrivingBytes(),
+            transfers.lacksRoom(clock.nanos()),
+            isShort ? UsageSums.of(usages) : sums,
+            usages);
+    Division division;
+    synchronized (plan) {
+      division = plan.divide(demands);
+      share.withhold(plan, isClosed ? 0 : demands.arrivingBytes());
+    }
+    settledAtBatch = division.isSettled() ? batch : -1;
+    store.limitSpace(division.earlyBytes(), division.keptBytes());
+    if (division.lendsReserve()) {
+      store.lendReserve();
+    }
+    carryOut(CheckpointTurns.Purpose.LOG, division.orders());
+    if (!division.orders().isEmpty() && !isCleaningLogged) {
+      isCleaningLogged = true;
+      log.warn(
+          "Node {}: the log is near NodeOptions.maxLogBytes, or the disk near diskReserveBytes and"
+              + " the room for the next checkpoint. From now on, groups take checkpoints early when"
+              + " space is needed, and delete older ones and the part of the log that they cover."
+              + " Nodes that lag may then need checkpoints.",
+          self);
+    }
+  }
+
+  private boolean isFull() {
+    synchronized (plan) {
+      return plan.isFull();
+    }
+  }
+
+  private void measure() {
+    try {
+      LogStore.Space space = store.measure();
+      Measurement disk =
+          new Measurement(
+              space.isNearlyFull() ? capacityBytes() : 0,
+              space.freeBytes(),
+              space.logBytes(),
+              space.cleanableBytes(),
+              space.isNearlyFull());
+      boolean hasFiles;
+      synchronized (plan) {
+        turns.setRoom(plan.measured(disk));
+        hasFiles = plan.hasFiles();
+      }
+      if (!disk.isNearlyFull()) {
+        turns.request(CheckpointTurns.Purpose.STATE, List.of());
+      } else {
+        if (hasFiles) {
+          store.releaseUnusedFiles();
+        }
+        reviewIfDue(disk);
+      }
+      publish();
+    } catch (IOException unknown) {
+      // A lasting error also fails the next write of the log, which reports it.
+      log.debug("Node {}: the free disk space is unknown.", self, unknown);
+    } finally {
+      isMeasuring = false;
+    }
+  }
+
+  private long capacityBytes() {
+    return resources.world().disk().capacityBytes(resources.options().dataDirectory());
+  }
+
+  private void reviewIfDue(Measurement disk) {
+    long began = clock.nanos();
+    if (began - reviewAt < 0) {
+      return;
+    }
+    List<GroupUsage> usages = usages(groups.keySet(), Detail.REVIEW);
+    List<Order> orders;
+    synchronized (plan) {
+      orders = plan.review(disk, usages);
+    }
+    carryOut(CheckpointTurns.Purpose.STATE, orders);
+    reviewAt = clock.nanos() + PAUSE_FACTOR * (clock.nanos() - began);
+    if (!isTrimmingLogged
+        && orders.stream().anyMatch(order -> order.action() == Order.Action.TRIM_EVENTS)) {
+      isTrimmingLogged = true;
+      log.warn(
+          "Node {}: the disk is short of space{}. From now on, feeds keep fewer events than"
+              + " FeedOptions.keptBytes when space is needed. Named consumers lose none.",
+          self,
+          contents());
+    }
+  }
+
+  private void publish() {
+    boolean wasFull = isFull;
+    synchronized (plan) {
+      isFull = plan.isFull();
+      fullDisks.set(self.nodeId(), plan.space(), plan.contents());
+    }
+    if (isFull && !wasFull) {
+      log.warn("Node {}: {}.", self, warning());
+    } else if (wasFull && !isFull) {
+      log.warn("Node {}: the disk has space for a larger state again.", self);
+    }
+  }
+
+  /* The groups. */
+
+  private List<GroupUsage> usages(Set<Integer> ids, Detail detail) {
+    return ids.stream().map(id -> usage(id, detail)).filter(Objects::nonNull).toList();
+  }
+
+  private @Nullable GroupUsage usage(int id, Detail detail) {
+    Group group = groups.get(id);
+    GroupCheckpointing parts = group == null ? null : group.checkpointing();
+    if (group == null || parts == null) {
+      return null;
+    }
+    boolean withOrders = detail != Detail.SUMS;
+    boolean withFreeable = detail == Detail.REVIEW;
+    CheckpointScheduler checkpoints = parts.checkpoints();
+    CheckpointSpace space = checkpoints.space();
+    Applier applier = group.applier();
+    boolean hasFiles = applier.storesOwnState();
+    return new GroupUsage(
+        group.id(),
+        new GroupUsage.Checkpoints(
+            checkpoints.newest(),
+            checkpoints.newestBytes(),
+            space.linkedBytes(),
+            space.eventBytes(),
+            space.roomBytes(),
+            withOrders ? space.oldBytes() : 0,
+            checkpoints.isRunning(),
+            withOrders && checkpoints.waitsForLog()),
+        new GroupUsage.Machines(
+            hasFiles,
+            space.storedBytes(),
+            space.owedBytes(),
+            hasFiles && !applier.isStopped() ? applier.unappliedBytes() : 0),
+        withFreeable ? freeable(space, applier) : GroupUsage.Freeable.UNKNOWN,
+        withFreeable ? applier.feed().events().bytes() : 0,
+        group.life().view().needsMachines(),
+        withOrders && isFull && hasFiles && refusesGrowth(group));
+  }
+
+  /** Only a new checkpoint frees the files that the newest one has linked. */
+  private static GroupUsage.Freeable freeable(CheckpointSpace space, Applier applier) {
+    boolean canRelease = space.mayDelete() && !applier.isStopped();
+    return new GroupUsage.Freeable(
+        canRelease ? space.obsoleteBytes() : 0,
+        space.mayDelete() || applier.isStopped() ? applier.feed().unheldBytes() : 0,
+        space.hasSuspect());
+  }
+
+  private boolean refusesGrowth(Group group) {
+    return !fullDisks.isUsed()
+        || fullDisks.stopGrowthOf(
+            group.view().membership().members().stream().mapToInt(Member::nodeId).toArray());
+  }
+
+  private void carryOut(CheckpointTurns.Purpose purpose, List<Order> orders) {
+    List<CheckpointTurns.Request> requests = new ArrayList<>();
+    for (Order order : orders) {
+      Group group = groups.get(order.group());
+      GroupCheckpointing parts = group == null ? null : group.checkpointing();
+      if (group == null || parts == null) {
+        continue;
+      }
+      CheckpointScheduler checkpoints = parts.checkpoints();
+      switch (order.action()) {
+        case CLEAN_LOG -> requests.add(turn(order, checkpoints, checkpoints::freeSpace));
+        case CHECKPOINT -> requests.add(turn(order, checkpoints, checkpoints::takeForSpace));
+        case MEASURE_STATE -> requests.add(turn(order, checkpoints, checkpoints::measureState));
+        case DROP_OLD -> checkpoints.space().dropOld();
+        case DROP_SUSPECT -> checkpoints.space().dropSuspect();
+        case TRIM_EVENTS ->
+            group
+                .applier()
+                .trimEvents(order.bytes(), () -> resources.changes().progressed(order.group()));
+        case ASK_FOR_STATE -> group.life().post(new LifeEvent.SpaceNeeded());
+      }
+    }
+    turns.request(purpose, requests);
+  }
+
+  /** Returns the request for a turn in which the group loop runs a call. */
+  private CheckpointTurns.Request turn(
+      Order order, CheckpointScheduler checkpoints, Runnable call) {
+    return new CheckpointTurns.Request(
+        order.group(),
+        order.bytes(),
+        end ->
+            loops
+                .ofGroup(order.group())
+                .execute(
+                    () -> {
+                      call.run();
+                      checkpoints.afterRunning(end);
+                    }));
+  }
+}

@@ -1,0 +1,181 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.api.NodeReport.GroupState;
+import io.github.skywalker.api.NodeReport.ProblemKind;
+import io.github.skywalker.api.NodeStatistics;
+import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Version;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Describes the state of this node as a whole. Only a selection of groups reads all of them.
+ * Thread: any.
+ */
+public final class NodeReporter {
+
+  /** The most characters of one problem. Reasons can contain messages of exceptions. */
+  private static final int MAX_TEXT = 500;
+
+  private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
+
+  private final Member self;
+  private final Map<Integer, ReadOnlyGroup> groups;
+  private final HealthCheck healthCheck;
+  private final Supplier<NodeStatistics> statistics;
+  private final @Nullable Path dataDirectory;
+  private final BooleanSupplier isClosing;
+  private final Clock clock;
+  private final long started;
+
+  /**
+   * Creates the reporter of a node that has just started.
+   *
+   * @param groups a view of the groups that are open on the node
+   * @param dataDirectory null if the node keeps its data in memory
+   */
+  public NodeReporter(
+      Member self,
+      Map<Integer, ReadOnlyGroup> groups,
+      HealthCheck healthCheck,
+      Supplier<NodeStatistics> statistics,
+      @Nullable Path dataDirectory,
+      BooleanSupplier isClosing,
+      Clock clock) {
+    this.self = self;
+    this.groups = groups;
+    this.healthCheck = healthCheck;
+    this.statistics = statistics;
+    this.dataDirectory = dataDirectory;
+    this.isClosing = isClosing;
+    this.clock = clock;
+    this.started = clock.nanos();
+  }
+
+  /** Returns the state of the node, with some of its groups. */
+  public NodeReport report(GroupSelection selection) {
+    List<NodeReport.Problem> problems = new ArrayList<>();
+    Map<Integer, String> reasons = new HashMap<>();
+    for (Map.Entry<Finding, SortedSet<Integer>> each : healthCheck.findings().entrySet()) {
+      Finding finding = each.getKey();
+      each.getValue().forEach(group -> reasons.put(group, finding.reason()));
+      if (problems.size() < NodeReport.MAX_PROBLEMS) {
+        String text = new Health.Problem(each.getValue(), finding.reason()).toString();
+        problems.add(
+            new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
+      }
+    }
+
+    DiskSpace disk = diskSpace();
+    boolean onlyCounts = selection.count() == 0 && selection.search().isBlank();
+    List<ReadOnlyGroup> found = onlyCounts ? List.of() : find(selection.search(), reasons);
+    return new NodeReport(
+        self,
+        Version.CURRENT,
+        Duration.ofNanos(clock.nanos() - started),
+        isClosing.getAsBoolean(),
+        healthCheck.stoppedGroups(),
+        disk.total(),
+        disk.free(),
+        statistics.get(),
+        problems,
+        onlyCounts ? groups.size() : found.size(),
+        selection.count() == 0
+            ? List.of()
+            : found.stream()
+                .sorted(
+                    Comparator.comparing((ReadOnlyGroup group) -> !reasons.containsKey(group.id()))
+                        .thenComparing(ReadOnlyGroup::id))
+                .skip(selection.first())
+                .limit(selection.count())
+                .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
+                .toList(),
+        healthCheck.warnings().stream()
+            .limit(NodeReport.MAX_PROBLEMS)
+            .map(warning -> shorten(warning.toString()))
+            .toList());
+  }
+
+  /** The size of a disk and its free part, in bytes; 0 if they are unknown. */
+  private record DiskSpace(long total, long free) {}
+
+  private DiskSpace diskSpace() {
+    if (dataDirectory != null) {
+      try {
+        FileStore disk = Files.getFileStore(dataDirectory);
+        return new DiskSpace(disk.getTotalSpace(), disk.getUsableSpace());
+      } catch (IOException unreadable) {
+        log.debug("The free space of {} is unknown", dataDirectory, unreadable);
+      }
+    }
+    return new DiskSpace(0, 0);
+  }
+
+  private static ProblemKind kind(HealthCheck.Kind kind) {
+    return switch (kind) {
+      case STOPPED, REBUILDS -> ProblemKind.HALTED;
+      case NO_MASTER -> ProblemKind.NO_MASTER;
+      case REFUSES -> ProblemKind.REFUSES;
+      case LAGS -> ProblemKind.LAGS;
+      case DISPUTED -> ProblemKind.DISPUTED;
+    };
+  }
+
+  /** Returns the groups that match a search. A search needs no token, so it finds no messages. */
+  private List<ReadOnlyGroup> find(String search, Map<Integer, String> reasons) {
+    String wanted = search.strip().toLowerCase(Locale.ROOT);
+    List<ReadOnlyGroup> found = new ArrayList<>(groups.values());
+    if (wanted.chars().allMatch(Character::isDigit)) {
+      found.removeIf(
+          group -> !wanted.isEmpty() && !Integer.toString(group.id()).startsWith(wanted));
+    } else {
+      found.removeIf(
+          group ->
+              !ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), ""))
+                  .toLowerCase(Locale.ROOT)
+                  .contains(wanted));
+    }
+    return found;
+  }
+
+  private static GroupState state(ReadOnlyGroup group, String problem) {
+    GroupView view = group.view();
+    return new GroupState(
+        group.id(),
+        view.master().map(Master::member).map(Member::nodeId).orElse(0),
+        view.membership().members().stream().map(Member::nodeId).toList(),
+        view.chosenUpTo(),
+        Math.max(0, view.newestKnown() - group.appliedUpTo()),
+        group.pendingProposals(),
+        group.newestCheckpoint(),
+        shorten(problem));
+  }
+
+  private static String shorten(String text) {
+    return ExceptionText.shorten(text, MAX_TEXT);
+  }
+}

@@ -1,0 +1,343 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.peers.VersionReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of the other nodes, as their heartbeats have reported them. This includes groups that
+ * are not open on this node.
+ *
+ * <p>Thread: heartbeat loop for changes, any for reading.
+ */
+public final class PeerGroups {
+
+  /**
+   * One group on a peer.
+   *
+   * @param catchUpTo the first {@code chosenUpTo} that the peer has reported since it was last
+   *     connected or silent. This node has missed the values up to that instance, or knows them.
+   * @param contact the {@link Peer#contact} in which {@code catchUpTo} was set
+   * @param history earlier reports of {@code chosenUpTo}
+   */
+  public record Hosted(
+      long chosenUpTo,
+      long catchUpTo,
+      int contact,
+      int founders,
+      Participation participation,
+      Hosting hosting,
+      boolean fastFailover,
+      VersionReport versions,
+      boolean machinesStopped,
+      StateCondition condition,
+      long storedUpTo,
+      ReportedProgress history) {
+
+    private Hosted withHistory(ReportedProgress other) {
+      return new Hosted(
+          chosenUpTo,
+          catchUpTo,
+          contact,
+          founders,
+          participation,
+          hosting,
+          fastFailover,
+          versions,
+          machinesStopped,
+          condition,
+          storedUpTo,
+          other);
+    }
+  }
+
+  private record Contact(
+      int node, int boot, boolean isConnected, boolean isCurrent, boolean isComplete) {}
+
+  /** One process of a peer. */
+  private static final class Peer {
+    final int boot;
+    final Map<Integer, Hosted> groups = new ConcurrentHashMap<>();
+
+    /** When the newest heartbeat with groups was sent; null before the first one. */
+    @Nullable Long lastSentNanos;
+
+    /** Counts the connections, and the returns after a silence. */
+    int contact;
+
+    /** Whether the peer has told all changes of its groups since the present contact began. */
+    volatile boolean isCurrent;
+
+    /** Whether a group that is not in {@link #groups} is not open on the peer. */
+    volatile boolean isComplete;
+
+    volatile boolean isClosing;
+
+    /** The nodes that answer the heartbeats of the peer. */
+    volatile Set<Integer> reached = Set.of();
+
+    /** Whether the peer has failed to open some of its managed groups. */
+    volatile boolean cannotOpen;
+
+    /** The mebibytes that the peer has fetched of checkpoints, by group. */
+    volatile Map<Integer, Long> fetched = Map.of();
+
+    Peer(int boot) {
+      this.boot = boot;
+    }
+
+    void beginContact() {
+      contact++;
+      isCurrent = false;
+    }
+  }
+
+  private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
+  private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
+
+  /** The groups that any peer in {@link #peers} has. */
+  private final NavigableSet<Integer> reported = new ConcurrentSkipListSet<>();
+
+  private final long leaseNanos;
+  private final ChangedGroups changes;
+  private volatile boolean hasVersions;
+
+  /**
+   * Creates an empty table.
+   *
+   * @param changes is told each group whose report has changed
+   */
+  public PeerGroups(long leaseNanos, ChangedGroups changes) {
+    this.changes = changes;
+    this.leaseNanos = leaseNanos;
+  }
+
+  /** Called when a peer was connected. */
+  public void connected(int node) {
+    connected.add(node);
+  }
+
+  /** Called when a peer is no longer connected. */
+  public void disconnected(int node) {
+    connected.remove(node);
+    Peer peer = peers.get(node);
+    if (peer != null) {
+      peer.beginContact();
+    }
+  }
+
+  /**
+   * Takes the groups in a heartbeat.
+   *
+   * @param wasSilent whether the peer was not heard from within the lease
+   */
+  public void heard(
+      int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent, long now) {
+    Peer peer = peers.get(node);
+    if (peer == null || peer.boot < boot) {
+      Set<Integer> former = groupsOf(node);
+      peer = new Peer(boot);
+      peers.put(node, peer);
+      former.forEach(this::left);
+    }
+    if (peer.boot > boot
+        || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
+      return; // A later heartbeat has overtaken this one.
+    }
+    if (heartbeat.changeNumber() != Heartbeats.WITHHELD) { // Otherwise it replaces no earlier one.
+      peer.lastSentNanos = heartbeat.sentNanos();
+    }
+    peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
+    peer.reached = heartbeat.links().reached();
+    if (wasSilent) {
+      peer.beginContact();
+    }
+    for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
+      take(peer, mark, now);
+      if (!mark.versions().isNone()) {
+        hasVersions = true;
+      }
+    }
+    if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS
+        && heartbeat.changeNumber() != Heartbeats.WITHHELD) {
+      peer.isComplete = heartbeat.namesAllGroups();
+      peer.isCurrent = true;
+    }
+  }
+
+  /** Notes whether a peer has failed to open some of its managed groups. */
+  public void setCannotOpen(int node, int boot, boolean cannotOpen) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.boot == boot) {
+      peer.cannotOpen = cannotOpen;
+    }
+  }
+
+  /** Notes the mebibytes that a peer has fetched of checkpoints, by group. */
+  public void setFetched(int node, int boot, Map<Integer, Long> mebibytes) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.boot == boot) {
+      peer.fetched = mebibytes;
+    }
+  }
+
+  /** Returns the mebibytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */
+  public long fetchedMebibytes(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer == null ? 0 : peer.fetched.getOrDefault(group, 0L);
+  }
+
+  /** Returns whether a peer lacks a group, and has failed to open some of its managed groups. */
+  public boolean cannotOpen(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.cannotOpen && lacks(node, group);
+  }
+
+  private void left(int group) {
+    if (peers.values().stream().noneMatch(peer -> peer.groups.containsKey(group))) {
+      reported.remove(group);
+    }
+    changes.publish(group);
+  }
+
+  private void take(Peer peer, Heartbeats.GroupProgress mark, long now) {
+    if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
+      peer.groups.remove(mark.group());
+      left(mark.group());
+      return;
+    }
+    Hosted before = peer.groups.get(mark.group());
+    long catchUpTo = mark.chosenUpTo();
+    if (before != null && (peer.isCurrent || before.contact == peer.contact)) {
+      catchUpTo = before.catchUpTo;
+    }
+    Hosted hosted =
+        new Hosted(
+            mark.chosenUpTo(),
+            catchUpTo,
+            peer.contact,
+            mark.founders(),
+            mark.participation(),
+            mark.hosting(),
+            mark.fastFailover(),
+            mark.versions(),
+            mark.machinesStopped(),
+            mark.condition(),
+            mark.storedUpTo(),
+            (before == null ? ReportedProgress.none(now) : before.history)
+                .with(mark.chosenUpTo(), now, leaseNanos));
+    if (peer.groups.put(mark.group(), hosted) == null) {
+      reported.add(mark.group());
+    }
+    if (before == null
+        || before.participation != mark.participation()
+        || before.founders != mark.founders()) {
+      changes.publish(mark.group());
+    } else if (!hosted.withHistory(before.history).equals(before)) {
+      changes.progressed(mark.group()); // Heartbeats also repeat the reports of idle groups.
+    }
+  }
+
+  /**
+   * Returns an instance that a peer reported as chosen at least a lease ago; 0 if there is none.
+   */
+  long overdueUpTo(Hosted hosted, long now) {
+    return hosted.history.upToAt(now - leaseNanos);
+  }
+
+  /** Returns whether a peer has reported that a node answers it. */
+  boolean reaches(int node, int other) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.reached.contains(other);
+  }
+
+  /** Returns whether any peer has ever reported a machine with a version. */
+  public boolean hasVersions() {
+    return hasVersions;
+  }
+
+  /**
+   * Returns a value that changes with the connection of any peer, or the completeness of its
+   * reports.
+   */
+  public Object contacts() {
+    List<Contact> all = new ArrayList<>();
+    peers.forEach(
+        (node, peer) ->
+            all.add(
+                new Contact(node, peer.boot, isConnected(node), peer.isCurrent, peer.isComplete)));
+    return all;
+  }
+
+  public boolean isConnected(int node) {
+    return connected.contains(node);
+  }
+
+  /**
+   * Returns the boot count of the process that has reported the groups of a peer; 0 if none has.
+   */
+  public int bootOf(int node) {
+    Peer peer = peers.get(node);
+    return peer == null ? 0 : peer.boot;
+  }
+
+  /** Returns whether a peer has begun to close. */
+  public boolean isClosing(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isClosing;
+  }
+
+  /** Returns whether a peer has told all changes of its groups since it was connected or silent. */
+  public boolean isCurrent(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isCurrent;
+  }
+
+  /** Returns the state of a group on a peer; null if the peer has not reported it. */
+  public @Nullable Hosted find(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer == null ? null : peer.groups.get(group);
+  }
+
+  /**
+   * Returns whether a connected peer has reported all its groups, and this one is not among them.
+   */
+  public boolean lacks(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isComplete && peer.isCurrent && !peer.groups.containsKey(group);
+  }
+
+  /** Returns whether a peer lacks a group, or has reported that its machines have stopped. */
+  public boolean cannotExecute(int node, int group) {
+    Hosted hosted = find(node, group);
+    return hosted == null ? lacks(node, group) : hosted.machinesStopped();
+  }
+
+  /** Returns the connected peers that have sent a heartbeat, in order. */
+  public List<Integer> nodes() {
+    return peers.keySet().stream().filter(connected::contains).toList();
+  }
+
+  /** Returns the groups that a peer has reported. */
+  public Set<Integer> groupsOf(int node) {
+    Peer peer = peers.get(node);
+    return peer == null ? Set.of() : peer.groups.keySet();
+  }
+
+  /** Returns a view of the groups that any peer has reported. */
+  public NavigableSet<Integer> reportedGroups() {
+    return reported;
+  }
+}

@@ -1,0 +1,93 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
+import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.util.CallbackFuture;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes futures when the node is ready. Checks the groups repeatedly, but only while a future
+ * is pending.
+ *
+ * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
+ */
+public final class ReadySignal {
+
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final HealthCheck check;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Executor callbacks;
+  private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+  private boolean ended;
+
+  public ReadySignal(HealthCheck check, RunLoop loop, Clock clock, Executor callbacks) {
+    this.check = check;
+    this.loop = loop;
+    this.clock = clock;
+    this.callbacks = callbacks;
+  }
+
+  /** Returns a future that completes when the node is ready. Thread: any. */
+  public CompletableFuture<Void> await() {
+    CompletableFuture<Void> future = CallbackFuture.completedBy(callbacks);
+    loop.execute(
+        () -> {
+          waiting.add(future);
+          if (ended) {
+            end();
+          } else if (waiting.size() == 1) {
+            look();
+          }
+        });
+    return future;
+  }
+
+  private void look() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Finding problem = check.first();
+    if (problem == null) {
+      complete(null);
+    } else if (problem.kind() == Kind.STOPPED) {
+      complete(new NodeException(Status.HALTED, "A group has " + problem.reason()));
+    } else {
+      loop.at(clock.nanos() + PERIOD_NANOS, this::look);
+    }
+  }
+
+  /** Fails all futures, because the node is being closed. Thread: any. */
+  public void close() {
+    loop.execute(this::end);
+  }
+
+  private void end() {
+    ended = true;
+    complete(new NodeException(Status.STOPPED, "The node was closed"));
+  }
+
+  private void complete(@Nullable NodeException failure) {
+    for (CompletableFuture<Void> future : waiting) {
+      callbacks.execute(
+          () -> {
+            if (failure == null) {
+              future.complete(null);
+            } else {
+              future.completeExceptionally(failure);
+            }
+          });
+    }
+    waiting.clear();
+  }
+}

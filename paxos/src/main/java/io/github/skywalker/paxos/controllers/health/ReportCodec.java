@@ -1,0 +1,128 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.api.NodeReport.GroupState;
+import io.github.skywalker.api.NodeReport.Problem;
+import io.github.skywalker.api.NodeReport.ProblemKind;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.proto.GroupProblem;
+import io.github.skywalker.proto.GroupStatus;
+import io.github.skywalker.proto.NodeProblem;
+import io.github.skywalker.proto.NodeStatus;
+import io.github.skywalker.proto.StatusWanted;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.TreeSet;
+
+/**
+ * Converts reports of nodes to messages and back. The methods that read throw {@link
+ * IllegalArgumentException} if a message is malformed.
+ */
+public final class ReportCodec {
+
+  private ReportCodec() {}
+
+  public static StatusWanted write(GroupSelection selection) {
+    return StatusWanted.newBuilder()
+        .setSearch(selection.search())
+        .setFirst(selection.first())
+        .setCount(selection.count())
+        .build();
+  }
+
+  public static GroupSelection read(StatusWanted wanted) {
+    return new GroupSelection(wanted.getSearch(), wanted.getFirst(), wanted.getCount());
+  }
+
+  public static NodeStatus write(NodeReport report) {
+    NodeStatus.Builder out =
+        NodeStatus.newBuilder()
+            .setNode(MessageCodec.write(report.node()))
+            .setVersion(report.libraryVersion())
+            .setUptimeMillis(report.uptime().toMillis())
+            .setClosing(report.isClosing())
+            .setHalted(report.haltedGroups())
+            .setDiskBytes(report.diskBytes())
+            .setFreeDiskBytes(report.freeDiskBytes())
+            .setTotals(StatisticsCodec.write(report.statistics()))
+            .setFound(report.foundGroups())
+            .addAllWarnings(report.warnings());
+    for (Problem problem : report.problems()) {
+      out.addProblems(
+          NodeProblem.newBuilder()
+              .setKind(problem.kind().name())
+              .setGroups(problem.groups())
+              .setText(problem.text()));
+    }
+    report.shownGroups().forEach(group -> out.addShown(write(group)));
+    return out.build();
+  }
+
+  private static GroupStatus write(GroupState group) {
+    return GroupStatus.newBuilder()
+        .setGroup(group.group())
+        .setMaster(group.master())
+        .addAllMembers(group.members())
+        .setChosenUpTo(group.chosenUpTo())
+        .setLag(group.lag())
+        .setPending(group.pendingProposals())
+        .setCheckpoint(group.checkpointInstance())
+        .setProblem(group.problem())
+        .build();
+  }
+
+  public static NodeReport read(NodeStatus in) {
+    return new NodeReport(
+        read(in.getNode()),
+        in.getVersion(),
+        Duration.ofMillis(in.getUptimeMillis()),
+        in.getClosing(),
+        in.getHalted(),
+        in.getDiskBytes(),
+        in.getFreeDiskBytes(),
+        StatisticsCodec.read(in.getTotals()),
+        in.getProblemsList().stream()
+            .map(each -> new Problem(kind(each.getKind()), each.getGroups(), each.getText()))
+            .toList(),
+        in.getFound(),
+        in.getShownList().stream().map(ReportCodec::read).toList(),
+        in.getWarningsList());
+  }
+
+  public static GroupProblem write(Health.Problem problem) {
+    return GroupProblem.newBuilder()
+        .addAllGroups(problem.groups())
+        .setReason(problem.reason())
+        .build();
+  }
+
+  public static Health.Problem read(GroupProblem in) {
+    return new Health.Problem(new TreeSet<>(in.getGroupsList()), in.getReason());
+  }
+
+  public static Member read(io.github.skywalker.proto.Member in) {
+    return new Member(in.getNode(), in.getHost(), in.getPort());
+  }
+
+  private static ProblemKind kind(String name) {
+    return Arrays.stream(ProblemKind.values())
+        .filter(kind -> kind.name().equals(name))
+        .findFirst()
+        .orElse(ProblemKind.OTHER);
+  }
+
+  private static GroupState read(GroupStatus in) {
+    return new GroupState(
+        in.getGroup(),
+        in.getMaster(),
+        in.getMembersList(),
+        in.getChosenUpTo(),
+        in.getLag(),
+        in.getPending(),
+        in.getCheckpoint(),
+        in.getProblem());
+  }
+}

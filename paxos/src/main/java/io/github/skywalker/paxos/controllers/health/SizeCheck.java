@@ -1,0 +1,22 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns once after a start if the cluster has two nodes. Thread: one loop. */
+public final class SizeCheck {
+  private static final Logger log = LoggerFactory.getLogger(SizeCheck.class);
+
+  private boolean isDone;
+
+  /** Counts the nodes, only at the first call. */
+  public void check(LongSupplier nodes) {
+    if (!isDone && nodes.getAsLong() == 2) {
+      log.warn(
+          "The cluster has two nodes, and survives no failure: a majority of two needs both. Add a"
+              + " third node, which can be a witness.");
+    }
+    isDone = true;
+  }
+}

@@ -1,0 +1,73 @@
+package io.github.skywalker.paxos.controllers.masters;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Chooses the members that should lead a group: those with the highest priority, of them those in
+ * its preferred zone, and of them those that are not distant. Rules N5, N6.
+ *
+ * <p>An object serves one plan. Not thread-safe.
+ */
+final class Candidates {
+
+  private record Choice(List<Integer> members, Set<Integer> preferred) {}
+
+  private final Map<Integer, Integer> priorities;
+  private final Distances distances;
+  private final Map<Choice, List<Integer>> known = new HashMap<>();
+
+  /**
+   * Creates the choice.
+   *
+   * @param priorities the priorities of the available nodes, by node id
+   */
+  Candidates(Map<Integer, Integer> priorities, Distances distances) {
+    this.priorities = priorities;
+    this.distances = distances;
+  }
+
+  static List<Integer> idsOf(Membership membership) {
+    return membership.members().stream().map(Member::nodeId).toList();
+  }
+
+  /** Whether a node may hand groups over or take them. */
+  boolean isAvailable(int node) {
+    return priorities.containsKey(node);
+  }
+
+  /**
+   * Returns the candidates among the members of a group; empty if no member is available.
+   *
+   * @param preferred the nodes in the preferred zone of the group
+   */
+  List<Integer> of(List<Integer> members, Set<Integer> preferred) {
+    return known.computeIfAbsent(new Choice(members, preferred), this::choose);
+  }
+
+  private List<Integer> choose(Choice choice) {
+    List<Integer> available = choice.members.stream().filter(this::isAvailable).toList();
+    int highest = available.stream().mapToInt(this::priority).max().orElse(0);
+    List<Integer> first = available.stream().filter(node -> priority(node) == highest).toList();
+    List<Integer> inZone = first.stream().filter(choice.preferred::contains).toList();
+    return distances.near(inZone.isEmpty() ? first : inZone, choice.members);
+  }
+
+  private int priority(int node) {
+    return priorities.getOrDefault(node, 0);
+  }
+
+  /** Returns the priority 1 for each candidate, and 0 for the other available members. */
+  Map<Integer, Integer> ranks(List<Integer> members) {
+    List<Integer> best = of(members, Set.of());
+    Map<Integer, Integer> ranks = new HashMap<>();
+    members.stream()
+        .filter(this::isAvailable)
+        .forEach(node -> ranks.put(node, best.contains(node) ? 1 : 0));
+    return ranks;
+  }
+}

@@ -1,0 +1,97 @@
+package io.github.skywalker.paxos.controllers.masters;
+
+import io.github.skywalker.paxos.controllers.Tally;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The masters of the groups that are balanced among the groups with the same members.
+ *
+ * <p>Not thread-safe.
+ */
+final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
+
+  /** A group with a master. */
+  record Entry(ReadOnlyGroup group, List<Integer> members, int master, boolean isOwn) {
+
+    /** Returns null if the group has no master. */
+    static @Nullable Entry of(ReadOnlyGroup group) {
+      GroupView view = group.view();
+      return view.master()
+          .map(
+              master ->
+                  new Entry(
+                      group,
+                      Candidates.idsOf(view.membership()),
+                      master.member().nodeId(),
+                      view.leads()))
+          .orElse(null);
+    }
+  }
+
+  private static final class SameMembers {
+    final MasterPlacement placement;
+    final NavigableMap<Integer, ReadOnlyGroup> own = new TreeMap<>();
+    int groups;
+
+    SameMembers(List<Integer> members) {
+      this.placement = new MasterPlacement(members);
+    }
+  }
+
+  private final Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
+
+  @Override
+  public void count(int id, Entry entry, int sign) {
+    SameMembers set = byMembers.computeIfAbsent(entry.members, SameMembers::new);
+    set.placement.add(entry.master, sign);
+    set.groups += sign;
+    if (entry.isOwn) {
+      var unused = sign > 0 ? set.own.put(id, entry.group) : set.own.remove(id);
+    }
+    if (set.groups == 0) {
+      byMembers.remove(entry.members);
+    }
+  }
+
+  /**
+   * Plans the hand-overs of a node.
+   *
+   * @param canLead whether a node can take a group over now
+   * @param after the hand-overs begin with the first group whose id is higher than this
+   */
+  SuccessorPlan plan(
+      int self, Candidates candidates, BiPredicate<Integer, ReadOnlyGroup> canLead, int after) {
+    Map<ReadOnlyGroup, Integer> successors = new LinkedHashMap<>();
+    boolean isComplete = true;
+    for (Map.Entry<List<Integer>, SameMembers> each : byMembers.entrySet()) {
+      SameMembers set = each.getValue();
+      Map<Integer, Integer> places = new TreeMap<>();
+      set.placement
+          .moves(self, candidates.ranks(each.getKey()))
+          .forEach(node -> places.merge(node, 1, Integer::sum));
+      for (ReadOnlyGroup group : SuccessorPlan.inTurn(set.own, after)) {
+        if (places.isEmpty()) {
+          break;
+        }
+        for (int node : places.keySet()) {
+          if (canLead.test(node, group)) {
+            successors.put(group, node);
+            places.computeIfPresent(node, (id, left) -> left == 1 ? null : left - 1);
+            break;
+          }
+        }
+      }
+      isComplete &= places.isEmpty();
+    }
+    return new SuccessorPlan(successors, isComplete);
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Moves masters between nodes: to balance them, and away from a node that closes or has a wrong
- * clock.
- */
-@NullMarked
-package io.github.skywalker.paxos.masters;
-
-import org.jspecify.annotations.NullMarked;

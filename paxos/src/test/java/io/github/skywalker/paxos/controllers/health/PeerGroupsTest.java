@@ -1,0 +1,26 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.peers.Participation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PeerGroupsTest {
+
+  @Test
+  void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
+    PeerGroups peers = new PeerGroups(1, ChangedGroups.unobserved());
+    var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
+
+    peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), false, 0);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(30, 1, List.of()), false, 0);
+
+    assertFalse(peers.lacks(2, 7));
+    assertTrue(peers.lacks(2, 8));
+  }
+}
