@@ -34,6 +34,11 @@
       <artifactId>skywalker-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
+      <!-- Answers the probes of the manifests. -->
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-admin</artifactId>
+    </dependency>
+    <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
       <version>${shedlock.version}</version>

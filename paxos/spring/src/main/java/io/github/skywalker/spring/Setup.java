@@ -78,6 +78,9 @@ record Setup(SkywalkerProperties properties) {
     } else {
       String why = "A node needs the host and port at which the other nodes reach it.";
       String address = properties.address();
+      if (properties.ephemeral() && address != null && address.isEmpty()) {
+        address = null; // An empty value overrides the address in a file.
+      }
       Property.set(
           "address",
           properties.ephemeral() ? address : Property.required("address", address, why),

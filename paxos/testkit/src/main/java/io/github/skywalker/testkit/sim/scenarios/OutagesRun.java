@@ -137,8 +137,6 @@ final class OutagesRun {
   /** The returning site reaches only the witness, which has deleted values of one group. */
   private void preferredSiteReturns() {
     int busy = create();
-    create();
-    groups.add(Catalog.GROUP);
     script.crash(other);
     cluster.await("a site that leads all groups", () -> led(kept) == groups.size());
     for (int i = 0; i < 2 * WITNESS_LOG_BYTES / VALUE_BYTES; i++) {
@@ -184,6 +182,7 @@ final class OutagesRun {
           script.healths());
     }
     cluster.heal();
+    preferredSiteReturns();
   }
 
   private long led(Host host) {
