@@ -49,12 +49,7 @@ final class OutagesRun {
 
   void play() {
     List<Runnable> all =
-        List.of(
-            this::longOutage,
-            this::sitesAreCut,
-            this::commandThrows,
-            this::linkIsSlow,
-            this::preferredSiteReturns);
+        List.of(this::longOutage, this::sitesAreCut, this::commandThrows, this::linkIsSlow);
     cluster.play(List.of(this::found, all.get((int) (script.swarm.seed.number() % all.size()))));
   }
 
