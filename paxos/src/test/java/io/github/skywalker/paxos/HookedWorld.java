@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -100,6 +101,9 @@ public final class HookedWorld implements World {
 
   /** Returns whether a message that is being sent is lost. */
   public volatile Predicate<Envelope> loses = message -> false;
+
+  /** Returns whether all messages to a node are lost. */
+  volatile IntPredicate losesTo = node -> false;
 
   /** Replaces each message that is being sent. */
   volatile UnaryOperator<Envelope> alters = message -> message;
@@ -272,7 +276,7 @@ public final class HookedWorld implements World {
     @Override
     public void send(int node, Lane lane, Envelope message) {
       sentInTurn.add(message.getMessageCase());
-      send(message, altered -> network.send(node, lane, altered));
+      send(node, message, altered -> network.send(node, lane, altered));
     }
 
     @Override
@@ -283,17 +287,17 @@ public final class HookedWorld implements World {
     @Override
     public void sendFirst(int node, Envelope message) {
       sentFirst.add(message.getMessageCase());
-      send(message, altered -> network.sendFirst(node, altered));
+      send(node, message, altered -> network.sendFirst(node, altered));
     }
 
-    private void send(Envelope message, Consumer<Envelope> way) {
+    private void send(int node, Envelope message, Consumer<Envelope> way) {
       if (message.hasAccepted()) {
         voted.merge(message.getGroup(), message.getAccepted().getInstance(), Math::max);
         votes.put(message.getGroup(), message);
       } else if (message.hasPromise()) {
         voted.putIfAbsent(message.getGroup(), 0L);
       }
-      if (!loses.test(message)) {
+      if (!losesTo.test(node) && !loses.test(message)) {
         way.accept(alters.apply(message));
       }
     }

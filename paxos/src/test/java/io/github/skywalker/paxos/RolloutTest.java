@@ -180,6 +180,26 @@ final class RolloutTest {
   }
 
   @Test
+  void aDrainingNodeGetsNoMastersAlthoughItAloneHasNoCutLink() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true).drainTimeout(Duration.ofSeconds(4));
+    for (int place = 0; place < 4; place++) {
+      cluster.worlds.put(place, new HookedWorld());
+    }
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    cluster.start(3).ready().join();
+    int leaving = cluster.id(0);
+    cluster.worlds.get(3).losesTo = node -> node != leaving;
+    Wait.seconds(10).until(() -> cluster.node(1).health().warnings().toString().contains("link"));
+    Wait.seconds(10).until(() -> cluster.node(0).isMaster(Catalog.GROUP));
+    cluster.worlds.get(3).losesTo = node -> false;
+
+    cluster.stop(0);
+    assertFalse(cluster.node(1).membership(group).contains(leaving));
+    assertFalse(cluster.node(1).membership(Catalog.GROUP).contains(leaving));
+  }
+
+  @Test
   void aGroupShrinksIfItsCopiesWouldEndAfterTheDrainsOfItsMajority() throws IOException {
     cluster.managedOptions = managed -> managed.ephemeral(true);
     cluster.startFirst(3);

@@ -101,6 +101,6 @@ final class SelfDrain {
     return id != view.self()
         && Placement.Site.stays(node)
         && !node.getWitness()
-        && !view.hasClosed(id);
+        && (view.isUp(id) || !view.hasClosed(id));
   }
 }

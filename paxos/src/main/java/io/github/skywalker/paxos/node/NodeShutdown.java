@@ -87,6 +87,9 @@ public final class NodeShutdown {
    */
   public CompletableFuture<Void> begin() {
     CompletableFuture<Void> drained = drain();
+    if (!drained.isDone()) { // A group that returned to this node could not remove it.
+      loops.ofHeartbeats().execute(nodeGroups.balancer::drain);
+    }
     // The next steps call code of the application, which the management loop must not.
     return drained.isDone()
         ? closeStages()

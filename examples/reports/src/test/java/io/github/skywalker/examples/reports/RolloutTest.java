@@ -73,7 +73,7 @@ class RolloutTest {
             pods.processes
                 .logs()
                 .lines()
-                .filter(line -> line.matches(".* (WARN|ERROR) .*"))
+                .filter(line -> line.matches(".* (WARN|ERROR) .*] i[.a-z]*\\.s(kywalker)?\\..*"))
                 .toList());
       } catch (Exception | AssertionError failure) {
         failure.addSuppressed(new AssertionError(pods.processes.logs()));

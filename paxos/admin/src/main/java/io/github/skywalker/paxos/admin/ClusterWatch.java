@@ -116,7 +116,9 @@ final class ClusterWatch {
                 thread)
             .exceptionally(
                 failed -> {
-                  log.warn(FAILURE, failed);
+                  if (!thread.isShutdown()) { // Otherwise the answers have come after the close.
+                    log.warn(FAILURE, failed);
+                  }
                   return null;
                 });
   }

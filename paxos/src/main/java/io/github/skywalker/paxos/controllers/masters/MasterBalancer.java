@@ -105,6 +105,8 @@ public final class MasterBalancer {
   /** Whether this node may lead groups. */
   private boolean isFit = true;
 
+  private boolean isDraining;
+
   /** Whether the groups have to be examined again. */
   private boolean isDue = true;
 
@@ -336,9 +338,15 @@ public final class MasterBalancer {
    * not balanced, and the other nodes hand none over to it.
    */
   void setFit(boolean fit) {
-    isFit = fit;
-    heartbeats.setMasterPriority(fit ? priority : Heartbeats.CLOSING);
+    isFit = fit && !isDraining;
+    heartbeats.setMasterPriority(isFit ? priority : Heartbeats.CLOSING);
     changed();
+  }
+
+  /** Gives up all groups for good, because the node drains itself. Rule G25. */
+  public void drain() {
+    isDraining = true;
+    setFit(false);
   }
 
   /** Hands over no group for some time, and then examines all groups again. */
