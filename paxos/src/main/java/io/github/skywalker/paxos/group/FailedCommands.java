@@ -80,13 +80,16 @@ public final class FailedCommands {
 
   private String noFailure() {
     String outdated = life.view().stopReason();
+    List<Integer> waiting = life.view().dispute().waiters().nodes();
     return outdated != null
         ? outdated
         : "no machine of group "
             + parts.id()
             + " has failed on node "
             + context.node()
-            + ". If one has failed on another node, ask that node";
+            + (waiting.isEmpty()
+                ? ". If one has failed on another node, ask that node"
+                : ". Ask one of the nodes " + waiting + ", whose replicas wait, with --node");
   }
 
   private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {

@@ -112,7 +112,11 @@ final class LifeEffects implements LifeEffect.Handler {
 
   @Override
   public void repaired(LifeEffect.Repaired effect) {
-    log.warn("Group {} is repaired on node {} ({}).", group, context.node(), effect.cause());
+    if (effect.hasOwnState()) {
+      log.warn("Group {} continues on node {}, from its own state.", group, context.node());
+    } else {
+      log.warn("Group {} is repaired on node {} ({}).", group, context.node(), effect.cause());
+    }
   }
 
   @Override

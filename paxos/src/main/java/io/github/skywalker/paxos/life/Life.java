@@ -36,10 +36,7 @@ public final class Life {
   private final Output out = new Output();
   private final Backoff backoff = new Backoff();
   private final Polls polls;
-
-  /** The surveys that follow the {@link Waiters}, beside those for the own state. */
-  private final Polls waiterPolls;
-
+  private final WaiterWatch waiters;
   private Skips skips;
   private DisputeState dispute;
   private LifeView view;
@@ -78,7 +75,7 @@ public final class Life {
     this.dispute = dispute;
     this.setup = setup;
     this.polls = new Polls(setup, out);
-    this.waiterPolls = new Polls(setup, out);
+    this.waiters = new WaiterWatch(setup, out);
     this.skips = skips;
     this.view = snapshot();
   }
@@ -216,9 +213,7 @@ public final class Life {
         overrule();
       }
       proceed();
-      if (!dispute.waiters().isEmpty()) {
-        waiterPolls.begin();
-      }
+      var unused = waiters.begin(dispute.waiters());
     }
 
     @Override
@@ -441,8 +436,7 @@ public final class Life {
         return;
       }
       setWaiters(dispute.waiters().with(event.node(), event.instance()).without(skips));
-      if (hasStarted && !dispute.waiters().isEmpty() && !waiterPolls.areRunning()) {
-        waiterPolls.begin();
+      if (hasStarted && waiters.begin(dispute.waiters())) {
         keepLog();
       }
     }
@@ -453,9 +447,6 @@ public final class Life {
     }
 
     private void setWaiters(Waiters next) {
-      if (next.hasSilentOne() && !dispute.waiters().hasSilentOne()) {
-        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
-      }
       setDispute(dispute.with(next));
     }
 
@@ -578,14 +569,14 @@ public final class Life {
     }
 
     private void complete() {
-      StateFault fault = Objects.requireNonNull(rebuild).fault();
+      out.add(
+          new LifeEffect.Repaired(Objects.requireNonNull(rebuild).fault().cause(), wait != null));
       rebuild = null;
       wait = null;
       failure = null;
       setback = null;
       hasTold = false;
       backoff.reset();
-      out.add(new LifeEffect.Repaired(fault.cause()));
     }
 
     @Override
@@ -623,7 +614,7 @@ public final class Life {
     @Override
     public void tick(long ticket) {
       polls.tick(ticket);
-      waiterPolls.tick(ticket);
+      waiters.tick(ticket);
       if (isAt(Step.PAUSING)) {
         stepDone(ticket);
       }
@@ -631,19 +622,10 @@ public final class Life {
 
     @Override
     public void surveyed(LifeEvent.Surveyed event) {
-      if (waiterPolls.awaits(event.ticket())) {
-        followWaiters(event.survey());
+      if (waiters.awaits(event.ticket())) {
+        setWaiters(waiters.surveyed(dispute.waiters(), event.survey(), now));
       } else if (polls.awaits(event.ticket())) {
         followOwnState(event.survey());
-      }
-    }
-
-    private void followWaiters(Survey survey) {
-      setWaiters(dispute.waiters().after(survey, now.newestCheckpoint()));
-      if (dispute.waiters().isEmpty()) {
-        waiterPolls.end();
-      } else {
-        waiterPolls.repeatLater(now);
       }
     }
 

@@ -44,8 +44,12 @@ public sealed interface LifeEffect {
     }
   }
 
-  /** A repair is complete. */
-  record Repaired(RepairCause cause) implements LifeEffect {
+  /**
+   * The machines serve again.
+   *
+   * @param hasOwnState whether they have passed a failed command without a repair
+   */
+  record Repaired(RepairCause cause, boolean hasOwnState) implements LifeEffect {
     @Override
     public void to(Handler handler) {
       handler.repaired(this);
