@@ -290,7 +290,8 @@ public final class Keyspace {
   }
 
   /**
-   * Returns the steps for the changed elements so far. They count since {@link MachineVersion#V3}.
+   * Returns the steps for the new keys and changed elements so far. They count since {@link
+   * MachineVersion#V3}.
    */
   public long elementSteps() {
     return parts.elementSteps;
@@ -537,6 +538,7 @@ public final class Keyspace {
       events.report(EventClass.EXPIRED, "expired", entry.key);
     }
     if (isNew) {
+      parts.elementSteps += Parts.NEW_RECORD_STEPS * (entry.type == ValueType.STRING ? 1L : 3L);
       events.report(EventClass.NEW_KEY, "new", entry.key);
     }
     if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET || concernsStream) {

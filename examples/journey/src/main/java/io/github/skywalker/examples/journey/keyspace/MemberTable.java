@@ -243,6 +243,7 @@ public final class MemberTable extends Container {
   }
 
   private void append(long position, byte[] name, byte[] value) {
+    parts.elementSteps += Parts.NEW_RECORD_STEPS;
     if (name.length > NAME_BYTES) {
       parts.put(partKey(Layout.NAME, position), name);
     }

@@ -94,6 +94,12 @@ final class Parts {
    */
   private final List<Long> deleted = new ArrayList<>();
 
+  /**
+   * The steps of a script for a new string or member, whose record is looked up on disk, written,
+   * and perhaps removed by an undo. A new collection counts three times.
+   */
+  static final int NEW_RECORD_STEPS = 350;
+
   /** See {@link Keyspace#elementSteps}. */
   long elementSteps;
 

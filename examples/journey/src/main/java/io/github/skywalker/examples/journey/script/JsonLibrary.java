@@ -111,7 +111,7 @@ final class JsonLibrary {
   private static void writeString(Run run, String string, StringBuilder to) {
     run.allocate(2L * (2 + string.length()));
     run.step(run.isV0 ? 0 : string.length() / 16);
-    run.weigh(string.length() / Steps.ENCODED_JSON_BYTES_PER_STEP);
+    run.weigh((long) Steps.ENCODED_JSON_BYTE * string.length());
     to.append('"');
     for (int i = 0; i < string.length(); i++) {
       char next = string.charAt(i);

@@ -8,6 +8,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.DoubleToIntFunction;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntBinaryOperator;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The libraries {@code math} and {@code bit}. They use {@link StrictMath}, whose results are the
@@ -25,24 +26,24 @@ final class MathLibrary {
     unary(table, "floor", Math::floor);
     unary(table, "ceil", Math::ceil);
     unary(table, "sqrt", StrictMath::sqrt);
-    unary(table, "exp", StrictMath::exp);
-    unary(table, "log", StrictMath::log);
-    unary(table, "log10", StrictMath::log10);
-    unary(table, "sin", StrictMath::sin);
-    unary(table, "cos", StrictMath::cos);
-    unary(table, "tan", StrictMath::tan);
-    unary(table, "asin", StrictMath::asin);
-    unary(table, "acos", StrictMath::acos);
-    unary(table, "atan", StrictMath::atan);
-    unary(table, "sinh", StrictMath::sinh);
-    unary(table, "cosh", StrictMath::cosh);
-    unary(table, "tanh", StrictMath::tanh);
+    slow(table, "exp", in -> StrictMath.exp(in.number(0)));
+    slow(table, "log", in -> StrictMath.log(in.number(0)));
+    slow(table, "log10", in -> StrictMath.log10(in.number(0)));
+    slow(table, "sin", in -> StrictMath.sin(in.number(0)));
+    slow(table, "cos", in -> StrictMath.cos(in.number(0)));
+    slow(table, "tan", in -> StrictMath.tan(in.number(0)));
+    slow(table, "asin", in -> StrictMath.asin(in.number(0)));
+    slow(table, "acos", in -> StrictMath.acos(in.number(0)));
+    slow(table, "atan", in -> StrictMath.atan(in.number(0)));
+    slow(table, "sinh", in -> StrictMath.sinh(in.number(0)));
+    slow(table, "cosh", in -> StrictMath.cosh(in.number(0)));
+    slow(table, "tanh", in -> StrictMath.tanh(in.number(0)));
     unary(table, "deg", x -> x / (Math.PI / 180));
     unary(table, "rad", x -> x * (Math.PI / 180));
-    table.define("atan2", in -> StrictMath.atan2(in.number(0), in.number(1)));
-    table.define("pow", in -> StrictMath.pow(in.number(0), in.number(1)));
-    table.define("fmod", in -> in.number(0) % in.number(1));
-    table.define("mod", in -> in.number(0) % in.number(1));
+    slow(table, "atan2", in -> StrictMath.atan2(in.number(0), in.number(1)));
+    slow(table, "pow", in -> StrictMath.pow(in.number(0), in.number(1)));
+    slow(table, "fmod", in -> in.number(0) % in.number(1));
+    slow(table, "mod", in -> in.number(0) % in.number(1));
     table.define("ldexp", in -> StrictMath.scalb(in.number(0), in.integer(1)));
     table.define("frexp", in -> mantissaAndExponent(in.number(0)));
     table.define("modf", in -> wholeAndFraction(in.number(0)));
@@ -74,6 +75,15 @@ final class MathLibrary {
 
   private static void unary(OrderedTable table, String name, DoubleUnaryOperator function) {
     table.define(name, in -> function.applyAsDouble(in.number(0)));
+  }
+
+  private static void slow(OrderedTable table, String name, ToDoubleFunction<Arguments> function) {
+    table.define(
+        name,
+        in -> {
+          in.run().weigh(Steps.SLOW_MATH);
+          return function.applyAsDouble(in);
+        });
   }
 
   private static void bitwise(

@@ -94,6 +94,7 @@ final class MessagePackLibrary {
   }
 
   private void put(int tag, long number, int size) {
+    run.weigh(Steps.PACKED_VALUE);
     run.append(bytes, (char) tag + StructLibrary.encode(number, size, true));
   }
 

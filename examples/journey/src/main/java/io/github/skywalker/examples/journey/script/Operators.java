@@ -78,9 +78,7 @@ final class Operators {
       }
       return run.callForOne(handler, left, right);
     }
-    if (operation == Lua.OP_POW) {
-      run.weigh(Steps.POWER);
-    }
+    run.weigh(operation == Lua.OP_POW ? Steps.SLOW_MATH : Steps.ARITHMETIC);
     return switch (operation) {
       case Lua.OP_ADD -> a + b;
       case Lua.OP_SUB -> a - b;

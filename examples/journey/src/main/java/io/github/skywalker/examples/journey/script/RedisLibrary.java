@@ -70,7 +70,7 @@ final class RedisLibrary {
             run, "err", "ERR Lua redis lib command arguments must be strings or integers");
       }
       run.allocate(16L + text.length());
-      run.weigh(text.length() / Steps.WORD_BYTES_PER_STEP);
+      run.weigh(Steps.ofWord(text.length()));
       words[i] = Bytes.of(text);
     }
     long before = run.host.work();

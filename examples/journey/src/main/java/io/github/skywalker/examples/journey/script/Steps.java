@@ -16,17 +16,27 @@ public final class Steps {
 
   static final int ALLOCATED_BYTES_PER_STEP = 16;
 
-  /** For the words of a command, which may be written to disk. */
-  static final int WORD_BYTES_PER_STEP = 2;
+  /** The length up to which a word is probably a name, and not a value. */
+  private static final int NAME_BYTES = 256;
 
   static final int LENGTH = 2;
-  static final int POWER = 12;
+  static final int ARITHMETIC = 2;
+
+  /** For powers, logarithms, trigonometric functions and {@code math.fmod}. */
+  static final int SLOW_MATH = 16;
+
   static final int IDENTITY = 30;
   static final int PARSED_NUMBER = 10;
   static final int CONVERSION = 80;
-  static final int PATTERN_STEP = 1;
-  static final int DECODED_JSON_BYTE = 2;
-  static final int ENCODED_JSON_BYTES_PER_STEP = 2;
+  static final int PATTERN_STEP = 3;
+  static final int DECODED_JSON_BYTE = 4;
+  static final int ENCODED_JSON_BYTE = 1;
+  static final int PACKED_VALUE = 4;
 
   private Steps() {}
+
+  /** Returns the steps for a word of a command. A value counts more, because it goes to disk. */
+  static long ofWord(int bytes) {
+    return bytes / 2 + 2L * Math.max(0, bytes - NAME_BYTES);
+  }
 }

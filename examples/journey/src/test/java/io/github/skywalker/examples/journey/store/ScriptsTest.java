@@ -124,6 +124,20 @@ class ScriptsTest {
     assertEquals("0", replica.run("exists b"));
   }
 
+  /** Without their weights, endless loops of such writes take minutes. */
+  @ParameterizedTest
+  @Tag("extended")
+  @ValueSource(
+      strings = {
+        "for i = 1, 1.2e6 do redis.call('set', 'b', 1) redis.call('del', 'b') end",
+        "redis.call('sadd', 'b', 0) for i = 1, 1e6 do"
+            + " redis.call('sadd', 'b', 1) redis.call('srem', 'b', 1) end",
+        "local s = ('x'):rep(1e4) for i = 1, 25000 do redis.call('set', 'b', s) end"
+      })
+  void newRecordsAndLongValuesCountMoreSteps(String script) {
+    assertFails("500000000 steps", script);
+  }
+
   @Test
   void infoRefusesTheSectionsThatDifferBetweenReplicas() {
     assertFails("differs between the servers", "return redis.call('info', 'clients')");
