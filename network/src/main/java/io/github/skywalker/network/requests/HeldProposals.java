@@ -2,7 +2,6 @@ package io.github.skywalker.network.requests;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +136,9 @@ final class HeldProposals {
     if (failure == null) {
       caughtUpFor = upTo;
     } else {
-      trouble = String.valueOf(Throwables.getRootCause(failure).getMessage());
+      // A dependent future wraps the failure.
+      Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+      trouble = String.valueOf(cause.getMessage());
     }
     check();
   }

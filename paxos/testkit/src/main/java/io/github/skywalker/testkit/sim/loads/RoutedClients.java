@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim.loads;
 
-import com.google.common.collect.ImmutableList;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
@@ -45,10 +44,11 @@ public final class RoutedClients {
     NAME,
     /** The call that a typed handle makes. */
     FUTURE,
-    UNTIL_KNOWN;
-
-    static final ImmutableList<Way> ALL = ImmutableList.of(NAME, ID, FUTURE, ID, UNTIL_KNOWN);
+    UNTIL_KNOWN
   }
+
+  private static final List<Way> TURNS =
+      List.of(Way.NAME, Way.ID, Way.FUTURE, Way.ID, Way.UNTIL_KNOWN);
 
   private final Script script;
   private final Agenda agenda;
@@ -220,7 +220,7 @@ public final class RoutedClients {
     AtomicBoolean hasReturned = new AtomicBoolean();
     // The last tasks of a run give names to other ids.
     boolean hasName = names.containsKey(group) && !agenda.hasStopped();
-    Way way = hasName ? Way.ALL.get(number % Way.ALL.size()) : Way.ID;
+    Way way = hasName ? TURNS.get(number % TURNS.size()) : Way.ID;
     ProposeCallback checked =
         result -> {
           Payload.reuse(payload);
