@@ -121,6 +121,13 @@ public final class HeartbeatCodec {
     return new FullTargets(beat.getAllTargetsFull(), beat.getFullTargetsList());
   }
 
+  /** Adds to an encoded heartbeat that this node closes in order. */
+  public static Envelope asLast(Envelope encoded) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().setIsLast(true))
+        .build();
+  }
+
   /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
   public static Envelope withCannotOpen(Envelope encoded) {
     return encoded.toBuilder()

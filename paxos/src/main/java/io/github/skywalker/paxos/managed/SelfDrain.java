@@ -101,6 +101,6 @@ final class SelfDrain {
     return id != view.self()
         && Placement.Site.stays(node)
         && !node.getWitness()
-        && (view.isUp(id) || !view.hasClosed(id));
+        && !view.hasClosed(id);
   }
 }

@@ -151,9 +151,9 @@ final class HeartbeatLoop {
     loop.execute(
         () -> {
           if (!stopped) {
+            stopped = true;
             heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
           }
-          stopped = true;
         });
   }
 
@@ -220,6 +220,9 @@ final class HeartbeatLoop {
     }
     if (cannotOpen.getAsBoolean()) {
       encoded = HeartbeatCodec.withCannotOpen(encoded);
+    }
+    if (stopped) {
+      encoded = HeartbeatCodec.asLast(encoded);
     }
     if (!fetched.isEmpty()) {
       encoded = HeartbeatCodec.withFetched(encoded, fetched);
@@ -350,6 +353,9 @@ final class HeartbeatLoop {
         isNew,
         clock.nanos()); // Before the grant, which the health check reads first.
     peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
+    if (encoded.getIsLast()) {
+      peerGroups.setClosed(from, fromBoot);
+    }
     peerGroups.setFetched(from, fromBoot, encoded.getFetchedMebibytesMap());
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {

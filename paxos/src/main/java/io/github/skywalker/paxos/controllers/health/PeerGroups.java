@@ -85,6 +85,9 @@ public final class PeerGroups {
 
     volatile boolean isClosing;
 
+    /** Unlike {@link #isClosing}, a wrong clock or a drain does not set this. */
+    volatile boolean hasClosed;
+
     /** The nodes that answer the heartbeats of the peer. */
     volatile Set<Integer> reached = Set.of();
 
@@ -183,6 +186,20 @@ public final class PeerGroups {
     if (peer != null && peer.boot == boot) {
       peer.cannotOpen = cannotOpen;
     }
+  }
+
+  /** Notes that a peer has sent the last heartbeat of an orderly close. */
+  public void setClosed(int node, int boot) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.boot == boot) {
+      peer.hasClosed = true;
+    }
+  }
+
+  /** Returns whether the last known process of a peer has closed in order. */
+  public boolean hasClosed(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.hasClosed;
   }
 
   /** Notes the mebibytes that a peer has fetched of checkpoints, by group. */

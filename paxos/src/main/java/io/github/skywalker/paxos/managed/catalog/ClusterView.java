@@ -154,7 +154,7 @@ public final class ClusterView {
 
   /** Whether the last heartbeat of a node has told that it closes. */
   public boolean hasClosed(int node) {
-    return peers.isClosing(node);
+    return peers.hasClosed(node);
   }
 
   /** Returns the last instance of the catalog that this node has executed. */
