@@ -1,7 +1,5 @@
 package io.github.skywalker.network;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
@@ -24,8 +22,10 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,8 +56,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
    * The number of failed connections of a client to each name, so that it tries all addresses of
    * the name in turn. Rule J6.
    */
-  private final Cache<Address, Integer> failures =
-      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_FAILED_NAMES).build();
+  private final Map<Address, Integer> failures = new LinkedHashMap<>();
 
   Dialer(
       Transport transport,
@@ -128,12 +127,19 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
   private SocketLine dial(Address node, Hello hello, Listener listener) {
     SocketLine line = new SocketLine(node, hello, listener);
-    int turn = Objects.requireNonNullElse(failures.getIfPresent(node), 0);
+    int turn = failures.getOrDefault(node, 0);
     lines.add(line);
     executeUnlessClosed(
         transport.loop(),
         () -> resolver.resolve(node.host(), node.port(), turn, transport.loop(), line::connect));
     return line;
+  }
+
+  private void countFailure(Address node) {
+    failures.merge(node, 1, Integer::sum);
+    if (failures.size() > MAX_FAILED_NAMES) {
+      failures.remove(failures.keySet().iterator().next());
+    }
   }
 
   /** Runs a task on an event loop, unless that has ended. Thread: any. */
@@ -239,7 +245,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       if (lines.remove(this)) {
         timeout.cancel(false);
         if (hello.getClient() && !isOpen) {
-          failures.asMap().merge(node, 1, Integer::sum);
+          countFailure(node);
         }
         if (channel != null && channel.isRegistered()) {
           var unused = channel.close();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -55,6 +56,44 @@ public record SkywalkerProperties(
     @DefaultValue CoordinationProperties coordination,
     @Nullable Tls tls,
     @DefaultValue Admin admin) {
+
+  /** Creates the properties, as Spring does. */
+  @ConstructorBinding
+  public SkywalkerProperties {}
+
+  /** Creates the properties of an instance that is not ephemeral. */
+  public SkywalkerProperties(
+      @Nullable List<String> join,
+      boolean client,
+      @Nullable String address,
+      @Nullable String listen,
+      @Nullable Path dataDirectory,
+      @Nullable String clusterName,
+      @Nullable String zone,
+      boolean mayFound,
+      int maxClients,
+      @Nullable Integer replicas,
+      Map<String, String> groups,
+      CoordinationProperties coordination,
+      @Nullable Tls tls,
+      Admin admin) {
+    this(
+        join,
+        client,
+        false,
+        address,
+        listen,
+        dataDirectory,
+        clusterName,
+        zone,
+        mayFound,
+        maxClients,
+        replicas,
+        groups,
+        coordination,
+        tls,
+        admin);
+  }
 
   /**
    * The properties below {@code skywalker.coordination}.
