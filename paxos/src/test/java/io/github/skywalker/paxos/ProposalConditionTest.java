@@ -96,6 +96,8 @@ final class ProposalConditionTest {
 
       cluster.stop(third);
       cluster.stop(master);
+      // The member may lead by now, and begins proposals until it knows that it has no majority.
+      Wait.seconds(10).until(() -> member.statistics().connections().nodes() == 0);
       var results = proposeAndGiveUp(member, group);
       cluster.start(master);
       cluster.start(third);
