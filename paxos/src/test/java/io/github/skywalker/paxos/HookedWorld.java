@@ -106,7 +106,7 @@ public final class HookedWorld implements World {
   volatile IntPredicate losesTo = node -> false;
 
   /** Replaces each message that is being sent. */
-  volatile UnaryOperator<Envelope> alters = message -> message;
+  public volatile UnaryOperator<Envelope> alters = message -> message;
 
   /** Returns whether an arriving message is dropped. */
   volatile Predicate<Envelope> drops = message -> false;

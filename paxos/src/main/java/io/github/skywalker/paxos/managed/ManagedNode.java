@@ -167,7 +167,7 @@ public final class ManagedNode {
             view,
             access,
             endings,
-            new Sources(view, checkpoints),
+            new Sources(resources, view, checkpoints),
             new LossSurvey(loop, view, access, betweenGroups),
             joining,
             health::layout,

@@ -5,8 +5,11 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -17,10 +20,18 @@ import java.util.stream.Stream;
 /** Chooses the replicas that backups and recoveries read. Rule W8. Thread: any. */
 final class Sources {
 
+  private static final int LOOKS_PER_LEASE = 40;
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final long leaseNanos;
   private final ClusterView view;
   private final NodeCheckpoints checkpoints;
 
-  Sources(ClusterView view, NodeCheckpoints checkpoints) {
+  Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkpoints) {
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.leaseNanos = resources.options().lease().toNanos();
     this.view = view;
     this.checkpoints = checkpoints;
   }
@@ -30,11 +41,21 @@ final class Sources {
    * master. So in a dispute, the backup of each node has its own state.
    */
   CompletableFuture<Catalog.Taken> checkpoint(int group) {
+    return checkpointBy(group, clock.nanos() + leaseNanos);
+  }
+
+  /** The members of a new group report their replicas only with their next heartbeats. */
+  private CompletableFuture<Catalog.Taken> checkpointBy(int group, long deadline) {
     CatalogGroup row = view.catalog().group(group);
     if (row == null || group == Catalog.GROUP) {
       return checkpoint(group, List.of(view.self()));
     }
     if (!view.hasMajority(row)) {
+      if (clock.nanos() - deadline < 0 && awaitsReport(row)) {
+        CompletableFuture<Void> later = new CompletableFuture<>();
+        loop.at(clock.nanos() + leaseNanos / LOOKS_PER_LEASE, () -> later.complete(null));
+        return later.thenCompose(due -> checkpointBy(group, deadline));
+      }
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.UNAVAILABLE, "no majority of its members " + row.getMembersList() + " votes"));
@@ -55,6 +76,15 @@ final class Sources {
                     1,
                     members.stream().filter(node -> view.replica(node, group).isVoting()).count()))
             .toList());
+  }
+
+  private boolean awaitsReport(CatalogGroup row) {
+    return row.getMembersList().stream()
+        .anyMatch(
+            node ->
+                view.isUp(node)
+                    && !view.hasOpened(node, row.getId())
+                    && !view.hasFailed(node, row.getId()));
   }
 
   private CompletableFuture<Catalog.Taken> checkpoint(int group, List<Integer> nodes) {

@@ -56,6 +56,9 @@ final class ManagedRecoveryTest {
   @Test
   void aGroupIsRecoveredInARunningClusterAndItsLostMemberReturns() throws IOException {
     cluster.startFirst(3);
+    // A new group avoids a node until that has reported its vote in the catalog.
+    cluster.awaitLayout(
+        0, all -> all.groups().get(0).replicas().stream().allMatch(Layout.Replica::isVoting));
     int former = cluster.catalog(0).createGroup("a", TYPE, 2).join();
     int single = cluster.catalog(0).createGroup("single", TYPE, 1).join();
     int wide = cluster.catalog(0).createGroup("wide", TYPE, 3).join();

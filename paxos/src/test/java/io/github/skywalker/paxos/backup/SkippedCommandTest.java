@@ -213,10 +213,26 @@ final class SkippedCommandTest {
     cluster.worlds.put(2, world);
   }
 
+  /** Like nodes of 0.5.0, two nodes do not tell of their waits. So the third one cleans its log. */
+  private void concealWaits() {
+    for (int place = 0; place < 2; place++) {
+      HookedWorld world = new HookedWorld();
+      world.alters =
+          message ->
+              message.hasMachinesAsked()
+                  ? message.toBuilder()
+                      .setMachinesAsked(message.getMachinesAsked().toBuilder().clearWaitsAt())
+                      .build()
+                  : message;
+      cluster.worlds.put(place, world);
+    }
+  }
+
   @Test
   void aMemberWhoseOnlyCheckpointHasTheCommandFetchesAnotherOne() throws IOException {
     tuning = builder -> builder.keptCheckpoints(1).keptInstances(0);
     withholdState();
+    concealWaits();
     createWithOneRobustMachine();
     append(cluster.node(0), group, "a");
     cluster.awaitSettled(0, layout -> true);
