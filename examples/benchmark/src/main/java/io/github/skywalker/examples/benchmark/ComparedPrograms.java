@@ -47,8 +47,8 @@ final class ComparedPrograms {
       paramLabel = "SYSTEM",
       split = ",",
       description =
-          "other systems: etcd; for store compare and store steady also rheakv; for sites also"
-              + " sofajraft; for locks also curator")
+          "other systems: etcd; for store compare and store steady also rheakv; for sites and"
+              + " groups sofajraft; for locks also curator")
   private @Nullable List<String> peers;
 
   @Option(

@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       FailoverCommand.class,
+      GroupsCommand.class,
       LocksCommand.class,
       ManagedCommand.class,
       SitesCommand.class,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * compared. It supports checkpoints, so that the log is cleaned in a long run as in a real
  * application.
  */
-final class CountingMachine implements StateMachine, StreamCheckpoint {
+public final class CountingMachine implements StateMachine, StreamCheckpoint {
 
   /** Written by the apply loop only. */
   private volatile Digest digest = Digest.NOTHING;
