@@ -67,17 +67,6 @@ public final class NodeSender implements RequestSender {
     proposal.reportIfRefused(refusal);
   }
 
-  /** Calls the other {@code propose}, which finds the limits of the group itself. */
-  public void propose(
-      GroupKey group,
-      byte[] value,
-      ProposeOptions how,
-      Duration timeout,
-      Limits unused,
-      ProposeCallback callback) {
-    propose(group, value, how, timeout, callback);
-  }
-
   /** Queries have no order, so the node that answers one finds the group of its name. */
   @Override
   public CompletableFuture<byte[]> query(

@@ -1,10 +1,7 @@
 package io.github.skywalker.paxos.controllers;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
@@ -27,8 +24,7 @@ public final class ChangedGroups {
   private final List<WorkList> lists = new CopyOnWriteArrayList<>();
   private final NavigableSet<Integer> open = new ConcurrentSkipListSet<>();
 
-  /** Collects the progress for all lists, so that a step of a replica writes to one set. */
-  private final Set<Integer> progressed = ConcurrentHashMap.newKeySet();
+  final ProgressLog progress = new ProgressLog();
 
   public ChangedGroups(Observer observer, LongSupplier clock) {
     this.observer = observer;
@@ -63,6 +59,8 @@ public final class ChangedGroups {
    * replica. A chosen value is no such change.
    */
   public void publish(int group) {
+    progress.remove(group); // Otherwise the log would keep each group that has ever existed.
+
     for (WorkList list : lists) {
       list.changed(group);
     }
@@ -73,24 +71,11 @@ public final class ChangedGroups {
    * checkpoint. Only the lists {@linkplain Subscription#withProgress with progress} get it.
    */
   public void progressed(int group) {
-    progressed.add(group);
+    progress.add(group);
   }
 
   /** Reports to the observer that code outside the lists has looked at a group in a scan. */
   public void scanned(int group) {
     observer.visited("scan", group);
-  }
-
-  /** Holds a lock, so that a round on another thread waits for the groups that this call takes. */
-  synchronized void passProgress() {
-    if (progressed.isEmpty()) {
-      return;
-    }
-    List<WorkList> following = lists.stream().filter(WorkList::followsProgress).toList();
-    for (Iterator<Integer> each = progressed.iterator(); each.hasNext(); ) {
-      Integer group = each.next();
-      each.remove();
-      following.forEach(list -> list.changed(group));
-    }
   }
 }

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -44,6 +45,9 @@ public final class WorkList {
   /** The facts of the node in the last round; null before the first one. */
   private @Nullable Object facts;
 
+  /** The position in the {@link ProgressLog}. */
+  private long progressRead;
+
   /** The group of the last audit; -1 before the first one of a pass. */
   private int audited = -1;
 
@@ -56,10 +60,6 @@ public final class WorkList {
     this.hasWork = hasWork;
     this.observer = observer;
     this.clock = clock;
-  }
-
-  boolean followsProgress() {
-    return subscription.followsProgress;
   }
 
   /** Notes that a group may have work now. */
@@ -89,9 +89,8 @@ public final class WorkList {
    * Begins a round that ends at the first result.
    *
    * @param search is called for the groups with work, in the order of their ids
-   * @return null if the search has returned null for all of them
    */
-  public synchronized <T> @Nullable T findFirst(IntFunction<@Nullable T> search) {
+  public synchronized <T> Optional<T> findFirst(IntFunction<Optional<T>> search) {
     takeChanges();
     audit();
     for (Iterator<Integer> each = listed.iterator(); each.hasNext(); ) {
@@ -100,12 +99,12 @@ public final class WorkList {
         each.remove();
         continue;
       }
-      T found = search.apply(group);
-      if (found != null) {
+      Optional<T> found = search.apply(group);
+      if (found.isPresent()) {
         return found;
       }
     }
-    return null;
+    return Optional.empty();
   }
 
   private boolean visit(int group, IntPredicate visit) {
@@ -120,8 +119,8 @@ public final class WorkList {
       listed.addAll(subscription.all.get());
       unexplained.clear();
     }
-    if (followsProgress()) {
-      subscription.changes.passProgress();
+    if (subscription.followsProgress) {
+      progressRead = subscription.changes.progress.readAfter(progressRead, this::take);
     }
     if (changed.isEmpty()) {
       return; // The iterator would pass over the whole table, which never shrinks.
@@ -129,9 +128,13 @@ public final class WorkList {
     for (Iterator<Integer> each = changed.iterator(); each.hasNext(); ) {
       Integer group = each.next();
       each.remove();
-      listed.add(group);
-      unexplained.remove(group);
+      take(group);
     }
+  }
+
+  private void take(Integer group) {
+    listed.add(group);
+    unexplained.remove(group);
   }
 
   private void audit() {
@@ -140,7 +143,8 @@ public final class WorkList {
     audited = next == null ? -1 : next;
     if (next != null && !listed.contains(next) && hasWork.test(next) && !changed.contains(next)) {
       listed.add(next);
-      unexplained.putIfAbsent(next, followsProgress() ? now + PROGRESS_DELAY_NANOS : now);
+      unexplained.putIfAbsent(
+          next, subscription.followsProgress ? now + PROGRESS_DELAY_NANOS : now);
     }
     for (var each = unexplained.entrySet().iterator(); each.hasNext(); ) {
       Map.Entry<Integer, Long> finding = each.next();

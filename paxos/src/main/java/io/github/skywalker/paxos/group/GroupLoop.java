@@ -389,13 +389,14 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   }
 
   /** Takes a new view, and tells the life if the replica has begun or ceased to vote. */
+  @SuppressWarnings("ReferenceEquality") // A membership is replaced only when it changes.
   private void publish() {
     GroupView before = view();
     GroupView now = GroupView.of(replica);
     status.setView(now);
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
-        || !now.membership().equals(before.membership())
+        || now.membership() != before.membership()
         || now.peers().size() != before.peers().size()) {
       knownPeers.update(now);
       services.resources().changes().publish(options.id());

@@ -8,7 +8,6 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
@@ -64,20 +63,17 @@ public final class RoutedCalls {
 
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    Group own = view.local(group);
-    routers
-        .of(group)
-        .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
+    routers.sender().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
   }
 
   /** Returns a future that the callback of a routed proposal will complete. */
   public <T> CompletableFuture<T> newFuture(int group) {
-    return routers.of(group).newFuture(GroupKey.of(group));
+    return routers.sender().newFuture(GroupKey.of(group));
   }
 
   /** See {@link io.github.skywalker.api.Node#group}. */
   public GroupHandle group(String name) {
-    return new RoutedGroup(name, routers.ofNames(), feeds, calls::createGroup, DEFAULT_TIMEOUT);
+    return new RoutedGroup(name, routers.sender(), feeds, calls::createGroup, DEFAULT_TIMEOUT);
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */
@@ -90,19 +86,11 @@ public final class RoutedCalls {
     return other == 0 ? view.self() : other;
   }
 
-  /** Only a node with a replica has the options of a group. */
-  private static RequestRouter.Limits limitsOf(@Nullable Group group) {
-    return group == null
-        ? RequestRouter.Limits.NONE
-        : new RequestRouter.Limits(
-            group.options().maxPendingProposals(), group.options().maxPendingBytes());
-  }
-
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     return routers
-        .of(group)
+        .sender()
         .query(GroupKey.of(group), machine, question, consistency, timeoutOf(view.local(group)));
   }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -93,11 +94,11 @@ final class WorkListTest {
     withWork.addAll(List.of(2, 3));
     List<Integer> searched = new ArrayList<>();
     assertEquals(
-        "group 2",
+        Optional.of("group 2"),
         list.findFirst(
             group -> {
               searched.add(group);
-              return "group " + group;
+              return Optional.of("group " + group);
             }));
     assertEquals(List.of(2), searched);
     assertEquals(Set.of(2, 3), list.nextRound());
@@ -122,5 +123,19 @@ final class WorkListTest {
     tally.update();
     assertEquals(16, sum.get());
     assertEquals(List.of(3), missed);
+  }
+
+  @Test
+  void eachListReadsTheProgressSinceItsOwnLastRound() {
+    WorkList often = three.withProgress().list(withWork::contains);
+    WorkList rarely = three.withProgress().list(withWork::contains);
+    often.nextRound();
+    rarely.nextRound();
+    for (int group : List.of(3, 1, 3)) {
+      withWork.add(group);
+      changes.progressed(group);
+      assertEquals(withWork, often.nextRound());
+    }
+    assertEquals(Set.of(1, 3), rarely.nextRound());
   }
 }

@@ -391,9 +391,10 @@ public final class HealthCheck {
     Finding ofNode = ofNode();
     Optional<Unopened> unopened = unopened().filter(Unopened::isOwnFault).findFirst();
     boolean isStrict = managed == null || hasNodeEnded();
-    Finding ofGroup = suspects.findFirst(id -> obstacle(groups.get(id), isStrict));
-    if (ofGroup != null) {
-      return ofGroup;
+    Optional<Finding> ofGroup =
+        suspects.findFirst(id -> Optional.ofNullable(obstacle(groups.get(id), isStrict)));
+    if (ofGroup.isPresent()) {
+      return ofGroup.get();
     }
     if (unopened.isEmpty() && ofNode == null) {
       hasBeenFit = true;

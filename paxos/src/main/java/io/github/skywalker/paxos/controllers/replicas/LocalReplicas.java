@@ -37,6 +37,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Opens and removes the replicas of this node, as the catalog says. Each step is safe even if the
@@ -128,7 +129,6 @@ public final class LocalReplicas {
     ids.addAll(tasks.failures().tailMap(0).keySet());
     ids.addAll(unchecked);
 
-    boolean areOpen = true;
     for (int id : ids) {
       if (!tasks.isBusy(id)) {
         check(state, id, now);
@@ -136,12 +136,16 @@ public final class LocalReplicas {
           unsettled.changed(id);
         }
       }
-      areOpen &=
-          view.local(id) != null || !state.own().contains(id) || tasks.failures().containsKey(id);
     }
     mover.retain(state.own(), ids);
     failures.forgetSettled();
-    return areOpen;
+    return Stream.concat(opening.stream(), ids.stream()).noneMatch(this::awaitsOpening);
+  }
+
+  private boolean awaitsOpening(int id) {
+    return view.local(id) == null
+        && view.catalog().own().contains(id)
+        && !tasks.failures().containsKey(id);
   }
 
   /** Whether the replica on this node, or its absence, may differ from the catalog's intention. */
@@ -149,7 +153,10 @@ public final class LocalReplicas {
     CatalogState state = view.catalog();
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
-    if (tasks.isBusy(id)) {
+    if (opening.contains(id)) {
+      return false; // Thousands can wait for their turn. The end of the opening lists the group
+      // again.
+    } else if (tasks.isBusy(id)) {
       return true;
     } else if (row == null) {
       return state.isManaged(id) && groups.contains(id);
@@ -346,6 +353,7 @@ public final class LocalReplicas {
           failures.opened(row, failure);
           versions.opened(row);
           opening.remove(id);
+          unsettled.changed(id);
         });
   }
 

@@ -125,13 +125,8 @@ public final class NodeRouters {
     return shardOf(group).users;
   }
 
-  /** Returns the sender of the application's requests. All groups have the same one. */
-  public NodeSender of(int group) {
-    return sender;
-  }
-
   /** Returns the sender of the application's requests. */
-  public NodeSender ofNames() {
+  public NodeSender sender() {
     return sender;
   }
 

@@ -1,0 +1,86 @@
+package io.github.skywalker.paxos.controllers;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups in the order of their last progress. Each list reads from its own position, so a list
+ * that nobody reads costs nothing. Thread: any.
+ */
+final class ProgressLog {
+
+  private static final class Entry {
+    final Integer group;
+    long number;
+    @Nullable Entry earlier;
+    @Nullable Entry later;
+
+    Entry(Integer group) {
+      this.group = group;
+    }
+  }
+
+  /** The groups since the last read. A step of a replica thus takes no lock of this object. */
+  private final Set<Integer> recent = ConcurrentHashMap.newKeySet();
+
+  /* Guarded by this. */
+  private final Map<Integer, Entry> entries = new HashMap<>();
+  private @Nullable Entry newest;
+  private long lastNumber;
+
+  void add(int group) {
+    recent.add(group);
+  }
+
+  /** Forgets a group of which all lists have been told otherwise. */
+  synchronized void remove(int group) {
+    Entry entry = entries.remove(group);
+    if (entry != null) {
+      unlink(entry);
+    }
+  }
+
+  /** Passes on the groups with progress after a position. Returns the next position. */
+  synchronized long readAfter(long position, Consumer<Integer> reader) {
+    if (!recent.isEmpty()) {
+      for (Iterator<Integer> each = recent.iterator(); each.hasNext(); ) {
+        Integer group = each.next();
+        each.remove();
+        moveToEnd(entries.computeIfAbsent(group, Entry::new));
+      }
+    }
+    for (Entry each = newest; each != null && each.number > position; each = each.earlier) {
+      reader.accept(each.group);
+    }
+    return lastNumber;
+  }
+
+  private void moveToEnd(Entry entry) {
+    unlink(entry);
+    entry.number = ++lastNumber;
+    entry.earlier = newest;
+    if (newest != null) {
+      newest.later = entry;
+    }
+    newest = entry;
+  }
+
+  private void unlink(Entry entry) {
+    if (entry.earlier != null) {
+      entry.earlier.later = entry.later;
+    }
+    if (entry.later != null) {
+      entry.later.earlier = entry.earlier;
+    }
+    if (entry.equals(newest)) {
+      newest = entry.earlier;
+    }
+    entry.earlier = null;
+    entry.later = null;
+  }
+}

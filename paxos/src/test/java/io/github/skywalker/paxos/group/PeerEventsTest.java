@@ -1,0 +1,89 @@
+package io.github.skywalker.paxos.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@VirtualTime
+final class PeerEventsTest {
+  private final List<Long> wokenAt = new ArrayList<>();
+
+  private final class Sleeper implements PeerEvents.Subscriber {
+    int wakeUps;
+
+    @Override
+    public GroupView view() {
+      throw new AssertionError("These events need no view");
+    }
+
+    @Override
+    public void grantsChanged() {
+      wakeUps++;
+      wokenAt.add(VirtualBed.current().clock().nanos());
+    }
+
+    @Override
+    public void post(Event event) {
+      assertEquals(new Event.Connected(2), event);
+      grantsChanged();
+    }
+  }
+
+  private static PeerEvents events() {
+    return new PeerEvents(
+        VirtualBed.current().clock().loop("events"), VirtualBed.current().clock());
+  }
+
+  private Sleeper subscribe(PeerEvents events, int... peers) {
+    Sleeper replica = new Sleeper();
+    Arrays.stream(peers).forEach(peer -> events.subscribe(peer, replica));
+    return replica;
+  }
+
+  @Test
+  void anEventWakesOnlyTheReplicasThatMayKnowThePeer() {
+    PeerEvents events = events();
+    List<Sleeper> all =
+        List.of(
+            subscribe(events, 2, 3),
+            subscribe(events, 3),
+            subscribe(events, PeerEvents.ANY_PEER),
+            subscribe(events, 2));
+    events.unsubscribe(2, all.get(3));
+
+    events.connected(2);
+    assertEquals(List.of(1, 0, 1, 0), all.stream().map(each -> each.wakeUps).toList());
+
+    events.givenGrantChanged(PeerEvents.ALL_PEERS);
+    assertEquals(List.of(2, 1, 2, 0), all.stream().map(each -> each.wakeUps).toList());
+  }
+
+  @Test
+  void manyReplicasAreWokenInSlicesAndWaitingRepetitionsAreMerged() {
+    PeerEvents events = events();
+    List<Sleeper> all = Stream.generate(() -> subscribe(events, 2)).limit(1_000).toList();
+
+    for (int i = 0; i < 5; i++) {
+      events.givenGrantChanged(2);
+    }
+    VirtualBed.pass(Duration.ofSeconds(1));
+
+    assertEquals(List.of(2), all.stream().map(each -> each.wakeUps).distinct().toList());
+    assertEquals(
+        PeerEvents.SLICE,
+        TreeMultiset.create(wokenAt).entrySet().stream()
+            .mapToInt(Multiset.Entry::getCount)
+            .max()
+            .orElseThrow());
+  }
+}
