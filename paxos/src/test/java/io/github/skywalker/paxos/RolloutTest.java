@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +91,75 @@ final class RolloutTest {
     cluster.loseDisk(place);
     Node empty = cluster.start(place);
     Wait.seconds(30).until(() -> empty.health().isReady());
+    awaitWarning("restore a backup");
+  }
+
+  private void awaitWarning(String part) {
+    Wait.slowly(30, "a warning")
+        .until(
+            () -> cluster.runningNodes().stream().map(Node::health).toList().toString(),
+            all -> all.contains(part));
+  }
+
+  @Test
+  void aGroupThatHasLostItsMajorityIsReportedWithTheWayOut() throws IOException {
+    cluster.startFirst(3);
+    createGroup("pair", 2);
+    Layout layout = cluster.catalog(0).layout();
+    int place = cluster.placeOf(layout.group("pair").orElseThrow().replicas().get(0).nodeId());
+    cluster.loseDisk(place);
+    cluster.start(place);
+    awaitWarning("recover-group");
+  }
+
+  @Test
+  void anEmptyNodeWaitsForAGroupWhoseReplicasAllWaitAtACommand() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory.resolve("lab"))) {
+      lab.throwing.addAll(List.of(0, 1, 2));
+      var unused = lab.client.group("g").propose(TestCluster.bytes("bad"));
+      lab.await(0, GroupReport.State.WAITING);
+      lab.await(1, GroupReport.State.WAITING);
+      lab.cluster.loseDisk(2);
+      HookedWorld slow = lab.cluster.worlds.computeIfAbsent(2, place -> new HookedWorld());
+      slow.drops = (Envelope message) -> message.getGroup() == lab.group;
+      lab.start(2);
+      Node empty = lab.cluster.node(2);
+      Wait.slowly(10, "an unready node").throughout(() -> !empty.health().isReady());
+
+      slow.drops = message -> false;
+      empty.ready().join();
+      assertTrue(empty.membership(lab.group).contains(lab.cluster.id(2)));
+    }
+  }
+
+  @Test
+  void aGroupWithAWitnessShrinksToOneNodeAndANewWitnessWaitsForItsPlace() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.witnesses = Set.of(2);
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    cluster.stop(1);
+    assertEquals(1, cluster.node(0).membership(group).members().size());
+    cluster.loseDisk(2);
+    cluster.start(1).ready().join();
+
+    Node witness = cluster.start(2);
+    witness.ready().join();
+    assertTrue(witness.membership(group).contains(cluster.id(2)));
+  }
+
+  @Test
+  void aFounderThatFallsSilentBeforeItsFirstCommandIsReplacedSoon() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    cluster.worlds.computeIfAbsent(2, place -> new HookedWorld()).losesTo = node -> true;
+    for (int place = 0; place < 3; place++) {
+      cluster.start(place);
+    }
+    cluster.node(0).ready().join();
+
+    Node fourth = cluster.start(3);
+    fourth.ready().join();
+    assertFalse(fourth.membership(Catalog.GROUP).contains(cluster.id(2)));
   }
 
   @Test

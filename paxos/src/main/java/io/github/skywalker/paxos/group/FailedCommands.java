@@ -10,6 +10,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
+import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;
@@ -80,7 +81,11 @@ public final class FailedCommands {
 
   private String noFailure() {
     String outdated = life.view().stopReason();
-    List<Integer> waiting = life.view().dispute().waiters().nodes();
+    List<Integer> waiting =
+        life.view().dispute().waiters().all().stream()
+            .filter(each -> !each.isSilent())
+            .map(Waiters.Waiter::node)
+            .toList();
     return outdated != null
         ? outdated
         : "no machine of group "

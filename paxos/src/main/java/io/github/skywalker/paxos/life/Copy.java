@@ -57,7 +57,7 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
   }
 
   /** Returns whether the replica runs with a state that is not proven faulty. */
-  boolean mayBeRight() {
+  public boolean mayBeRight() {
     return isIntact() || (isImpaired() && condition != StateCondition.FAULTY);
   }
 

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
 import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -142,9 +143,12 @@ final class Arrival {
     if (self == null || !Placement.Site.stays(self)) {
       return false;
     }
-    if (self.getWitness()) { // It can take only the place of another witness.
+    if (self.getWitness()) { // It can take only a place that is free for a witness.
+      List<Integer> witnesses = view.rolesOf(row).witnesses();
+      int members = row.getMembersCount();
       return row.getMove().getTo() == view.self()
-          || view.rolesOf(row).witnesses().stream().anyMatch(node -> isGone(node, row));
+          || witnesses.stream().anyMatch(node -> isGone(node, row))
+          || (members < wanted(row) && witnesses.size() < WitnessBounds.most(members + 1));
     }
     return row.getMembersCount() < wanted(row)
         || row.getMembersList().stream().anyMatch(node -> isGone(node, row));
@@ -154,9 +158,11 @@ final class Arrival {
     return row.getId() == Catalog.GROUP
         ? Math.min(
             CATALOG_MEMBERS,
-            view.runningNodes()
-                .filter(node -> Placement.Site.stays(node) && !node.getWitness())
-                .count())
+            WitnessBounds.largestGroup(
+                view.runningNodes()
+                    .filter(Placement.Site::stays)
+                    .map(node -> Placement.Site.of(node, true, false))
+                    .toList()))
         : row.getReplicas();
   }
 
@@ -175,15 +181,17 @@ final class Arrival {
     return !isGone(node, row) && !view.hasFailed(node, row.getId());
   }
 
-  /** Whether a group needs a repair by an operator, which must not keep the node out of service. */
+  /**
+   * Whether a group can get no member without a recovery, so that it must not keep the node out of
+   * service. A group that waits at a command can be moved, and the next stop would destroy it.
+   */
   private boolean isBroken(CatalogGroup row) {
     List<Copy> copies = view.copies(row);
     long mayVote =
         copies.stream().filter(copy -> copy.votes() || mayReturn(copy.node(), row)).count();
-    boolean hasStopped =
-        copies.stream().anyMatch(Copy::isImpaired)
-            && copies.stream()
-                .noneMatch(copy -> copy.isIntact() || copy.condition() == StateCondition.DISPUTED);
-    return 2 * mayVote <= copies.size() || hasStopped || FailedMembers.isGivenUp(row);
+    boolean hasNoState =
+        copies.stream().anyMatch(copy -> copy.condition() == StateCondition.FAULTY)
+            && copies.stream().noneMatch(Copy::mayBeRight);
+    return 2 * mayVote <= copies.size() || hasNoState || FailedMembers.isGivenUp(row);
   }
 }

@@ -60,6 +60,9 @@ final class Joining {
   /** The oldest format whose nodes know witnesses. */
   private static final int WITNESS_FORMAT = 4;
 
+  /** The oldest format whose catalog knows ephemeral nodes. */
+  private static final int EPHEMERAL_FORMAT = 6;
+
   private static final int CALLS_IN_FOUNDING_DELAY = 6;
   private static final long MAX_PERIOD_NANOS = 1_000_000_000;
 
@@ -86,7 +89,6 @@ final class Joining {
 
   private final NodeResources resources;
   private final JoinAddresses addresses;
-  private final boolean isEphemeral;
   private final PlacedNode self;
   private final JoinedCluster cluster;
   private final Network network;
@@ -136,12 +138,12 @@ final class Joining {
     ManagedOptions options = resources.options().managed().orElseThrow();
     this.resources = resources;
     this.addresses = new JoinAddresses(resources, network);
-    this.isEphemeral = options.ephemeral();
     this.self =
         PlacedNode.newBuilder()
             .setMember(MessageCodec.write(resources.options().self()))
             .setZone(options.zone())
             .setWitness(resources.options().witness())
+            .setEphemeral(options.ephemeral())
             .build();
     this.cluster = cluster;
     this.network = network;
@@ -507,7 +509,10 @@ final class Joining {
         NodeCard.newBuilder().setNode(self).setClusterId(id).setFormat(allowedFormat());
     founders.forEach(founder -> card.setFormat(Math.min(card.getFormat(), founder.getFormat())));
     List<PlacedNode> members = new ArrayList<>(founders.stream().map(NodeCard::getNode).toList());
-    if (isEphemeral) {
+    if (card.getFormat() < EPHEMERAL_FORMAT) {
+      members.replaceAll(member -> member.toBuilder().clearEphemeral().build());
+    }
+    if (self.getEphemeral()) {
       members.sort(Comparator.comparing(PlacedNode::getWitness));
       members.subList(Math.min(members.size(), MAX_EPHEMERAL_FOUNDERS), members.size()).clear();
     }

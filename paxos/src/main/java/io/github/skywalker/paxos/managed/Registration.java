@@ -33,7 +33,6 @@ final class Registration {
 
   private final NodeResources resources;
   private final PlacedNode self;
-  private final boolean isEphemeral;
   private final ClusterView view;
   private final Tasks tasks;
   private final CatalogAccess catalog;
@@ -55,7 +54,6 @@ final class Registration {
     this.versions = versions;
     this.resources = resources;
     this.self = self;
-    this.isEphemeral = resources.options().managed().orElseThrow().ephemeral();
     this.view = view;
     this.tasks = tasks;
     this.catalog = catalog;
@@ -106,7 +104,7 @@ final class Registration {
   }
 
   private PlacedNode wanted() {
-    return self.toBuilder().setEphemeral(isEphemeral && view.hasFormat6()).build();
+    return self.toBuilder().setEphemeral(self.getEphemeral() && view.hasFormat6()).build();
   }
 
   /** Whether the catalog describes this process, and gives it replicas unless it is drained. */
@@ -162,7 +160,7 @@ final class Registration {
    * Returns why this node gets no further replicas, or keeps them; null if neither. Thread: any.
    */
   @Nullable String warning() {
-    if (isEphemeral && !view.hasFormat6() && view.catalog().node(view.self()) != null) {
+    if (self.getEphemeral() && !view.hasFormat6() && view.catalog().node(view.self()) != null) {
       return "this ephemeral node cannot move its replicas away when it closes, because that needs"
           + " format 6. Upgrade all nodes, and finalize the upgrade";
     }

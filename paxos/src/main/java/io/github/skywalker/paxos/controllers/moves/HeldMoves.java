@@ -16,11 +16,19 @@ import java.util.TreeMap;
 
 /**
  * Watches the groups whose moves depend on the condition of their states, and reports those that
- * must keep a member. No change of the catalog tells of such a condition.
+ * must keep a member or have lost their majority. No change of the catalog tells of such a
+ * condition.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
 final class HeldMoves {
+  private static final String NO_MAJORITY =
+      "the group has no majority, and its missing members are not expected to return. Start their"
+          + " nodes, or run \"skywalker recover-group\"";
+  private static final String NO_REPLICA =
+      "all members of the group are down, and are not expected to return. Start their nodes,"
+          + " restore a backup, or delete the group";
+
   private record Replica(int node, int group) {}
 
   private final ClusterView view;
@@ -54,7 +62,14 @@ final class HeldMoves {
     Map<Integer, String> found = new TreeMap<>();
     for (CatalogGroup group : groups) {
       List<Copy> members = view.copies(group);
-      if (group.hasMove() || members.stream().anyMatch(Copy::isImpaired)) {
+      long lost =
+          members.stream()
+              .map(Copy::node)
+              .filter(node -> leaving.contains(node) && !view.isUp(node))
+              .count();
+      if (2 * lost >= members.size() && group.getId() != Catalog.GROUP) {
+        found.put(group.getId(), lost < members.size() ? NO_MAJORITY : NO_REPLICA);
+      } else if (group.hasMove() || members.stream().anyMatch(Copy::isImpaired)) {
         members.forEach(
             copy -> watched.put(new Replica(copy.node(), group.getId()), copy.condition()));
         whyHeld(group, members, leaving).ifPresent(why -> found.put(group.getId(), why));

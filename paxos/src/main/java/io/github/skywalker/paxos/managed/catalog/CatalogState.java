@@ -98,7 +98,8 @@ public final class CatalogState {
           CatalogNode.newBuilder()
               .setMember(founder.getMember())
               .setZone(founder.getZone())
-              .setWitness(founder.getWitness()));
+              .setWitness(founder.getWitness())
+              .setEphemeral(founder.getEphemeral()));
       catalog.addFounders(founder.getMember().getNode()).addMembers(founder.getMember().getNode());
     }
     return image.addGroups(catalog).build();

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
@@ -381,12 +382,26 @@ public final class Placement implements Balance.Moves {
 
   /** Removes a leaving member without a replacement, if a full member stays. Rule G25. */
   private void removeLeaving(Spread spread) {
-    if (spread.members.stream().anyMatch(each -> !spread.leaves(each) && !each.site.isWitness)) {
-      mostDispensableFirst(spread)
-          .filter(member -> spread.leaves(member) && spread.allows(List.of(member), List.of()))
-          .findFirst()
-          .ifPresent(member -> move(spread, member, null));
+    if (spread.members.stream().allMatch(each -> spread.leaves(each) || each.site.isWitness)) {
+      return;
     }
+    List<Spot> leaving = mostDispensableFirst(spread).filter(spread::leaves).toList();
+    leaving.stream()
+        .filter(member -> spread.allows(List.of(member), List.of()))
+        .findFirst()
+        .or(() -> surplusWitness(spread, leaving))
+        .ifPresent(member -> move(spread, member, null));
+  }
+
+  /** Returns a witness that must go first, because the smaller group has no place for it. */
+  private static Optional<Spot> surplusWitness(Spread spread, List<Spot> leaving) {
+    return spread.witnesses().stream()
+        .filter(witness -> !leaving.contains(witness) && spread.allows(List.of(witness), List.of()))
+        .filter(
+            witness ->
+                leaving.stream()
+                    .anyMatch(member -> spread.allows(List.of(member, witness), List.of())))
+        .findFirst();
   }
 
   /** If no member may go, one that leaves is replaced first. */

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 
@@ -135,7 +136,7 @@ final class OrchestratorRun {
         "all acknowledged rows on three members",
         () -> {
           look();
-          List<Host> members = hostsOf(newest.get(rows.group));
+          List<Host> members = hostsOf(Objects.requireNonNull(newest.get(rows.group)));
           return members.size() == 3
               && members.stream().allMatch(host -> rows.states.runsRight(host, expected));
         });
