@@ -1,10 +1,8 @@
 package io.github.skywalker.paxos.controllers;
 
 import java.util.NavigableSet;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Describes the groups and the changes that one controller follows. Immutable. */
 public final class Subscription {
@@ -55,12 +53,8 @@ public final class Subscription {
     return changes.add(this, hasWork);
   }
 
-  /**
-   * Creates a tally.
-   *
-   * @param read returns the present share of a group, or null if it has none. It has no effects.
-   */
-  public <T> Tally<T> tally(IntFunction<@Nullable T> read, Tally.Sums<T> sums) {
+  /** Creates a tally. Its first update reads all groups. */
+  public <T> Tally<T> tally(Tally.Reader<T> read, Tally.Sums<T> sums) {
     return new Tally<>(this, read, sums);
   }
 }

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param <T> an immutable share with {@code equals}
  */
 public final class Tally<T> {
+
+  /** Reads the shares, without effects. */
+  public interface Reader<T> {
+    /** Returns the present share of a group; null if it has none. */
+    @Nullable T shareOf(int group);
+  }
 
   /** The sums of the shares. */
   public interface Sums<T> {
@@ -26,15 +31,15 @@ public final class Tally<T> {
     }
   }
 
-  private final IntFunction<@Nullable T> read;
+  private final Reader<T> read;
   private final Sums<T> sums;
   private final WorkList outdated;
   private final Map<Integer, T> shares = new HashMap<>();
 
-  Tally(Subscription subscription, IntFunction<@Nullable T> read, Sums<T> sums) {
+  Tally(Subscription subscription, Reader<T> read, Sums<T> sums) {
     this.read = read;
     this.sums = sums;
-    this.outdated = subscription.list(id -> !Objects.equals(read.apply(id), shares.get(id)));
+    this.outdated = subscription.list(id -> !Objects.equals(read.shareOf(id), shares.get(id)));
   }
 
   /** See {@link WorkList#changed}. Thread: any. */
@@ -53,7 +58,7 @@ public final class Tally<T> {
   }
 
   private boolean renew(int group) {
-    T present = read.apply(group);
+    T present = read.shareOf(group);
     T before = shares.get(group);
     if (!Objects.equals(present, before)) {
       if (before != null) {

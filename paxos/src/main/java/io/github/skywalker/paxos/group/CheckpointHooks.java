@@ -56,7 +56,7 @@ record CheckpointHooks(
             resources.writer(),
             this::deletableUpTo,
             this::cleaned,
-            logFailed::accept);
+            logFailed);
     return new GroupCheckpointing(
         new CheckpointScheduler(
             context,

@@ -32,7 +32,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +51,11 @@ public final class NodeMonitors {
   /** The time in which a program opens its static groups, and they learn their members. */
   private static final long SETTLING_NANOS = 5_000_000_000L;
 
+  private interface GroupCheck {
+    /** Returns one kind of warning about a group; null if it does not apply. */
+    @Nullable String warningOf(ReadOnlyGroup group);
+  }
+
   public final LinkWatch links;
   public final ReplicaCheck replicas;
   public final HealthCheck health;
@@ -69,8 +73,7 @@ public final class NodeMonitors {
 
   private final Map<Integer, ReadOnlyGroup> groups;
 
-  /** Each check returns one kind of warning about a group, or null. */
-  private final List<Function<ReadOnlyGroup, @Nullable String>> groupChecks;
+  private final List<GroupCheck> groupChecks;
 
   private final WorkList withWarnings;
 
@@ -201,7 +204,7 @@ public final class NodeMonitors {
 
   private boolean hasWarning(int id) {
     ReadOnlyGroup group = groups.get(id);
-    return group != null && groupChecks.stream().anyMatch(check -> check.apply(group) != null);
+    return group != null && groupChecks.stream().anyMatch(check -> check.warningOf(group) != null);
   }
 
   private List<Health.Problem> groupWarnings() {
@@ -210,11 +213,10 @@ public final class NodeMonitors {
     return groupChecks.stream().flatMap(check -> groupWarnings(listed, check).stream()).toList();
   }
 
-  private static List<Health.Problem> groupWarnings(
-      List<ReadOnlyGroup> listed, Function<ReadOnlyGroup, @Nullable String> check) {
+  private static List<Health.Problem> groupWarnings(List<ReadOnlyGroup> listed, GroupCheck check) {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
     for (ReadOnlyGroup group : listed) {
-      String warning = check.apply(group);
+      String warning = check.warningOf(group);
       if (warning != null) {
         found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
       }

@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -99,14 +99,14 @@ public final class GroupTotals {
   /** The entries of all groups for each name, with the worst first. */
   private static final class Ranking<T> {
     private final Comparator<T> order;
-    private final Map<String, SortedSet<T>> byName = new HashMap<>();
+    private final Map<String, NavigableSet<T>> byName = new HashMap<>();
 
     Ranking(Comparator<T> order) {
       this.order = order;
     }
 
     void count(String name, T entry, int sign) {
-      SortedSet<T> entries = byName.computeIfAbsent(name, none -> new TreeSet<>(order));
+      NavigableSet<T> entries = byName.computeIfAbsent(name, none -> new TreeSet<>(order));
       var unused = sign > 0 ? entries.add(entry) : entries.remove(entry);
       if (entries.isEmpty()) {
         byName.remove(name);
@@ -114,7 +114,7 @@ public final class GroupTotals {
     }
 
     List<T> worstOfEach() {
-      return byName.values().stream().map(SortedSet::first).toList();
+      return byName.values().stream().map(NavigableSet::first).toList();
     }
   }
 
