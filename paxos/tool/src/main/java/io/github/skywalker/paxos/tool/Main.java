@@ -65,7 +65,14 @@ public final class Main {
    * @param user reads the answer to a question; null if nobody can be asked
    */
   static CommandLine program(@Nullable UnaryOperator<String> user) {
-    CommandLine program = new CommandLine(new Main());
+    CommandLine program =
+        new CommandLine(new Main()) {
+          @Override
+          public ParseResult parseArgs(String... words) {
+            OptionFiles.check(this, words);
+            return super.parseArgs(words);
+          }
+        };
     for (Operation operation : Operations.ALL) {
       OperationCommand options = new OperationCommand(user);
       program.addSubcommand(

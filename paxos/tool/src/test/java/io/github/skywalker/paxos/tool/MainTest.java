@@ -116,6 +116,12 @@ class MainTest {
     nodes.values().forEach(Node::close);
   }
 
+  @Test
+  void aFileOfOptionsWithAByteOrderMarkIsExplained() throws IOException {
+    Path options = Files.writeString(directory.resolve("options"), "\uFEFF--admin 127.0.0.1:1");
+    expect(2, "status @" + options, "begins with a byte order mark");
+  }
+
   private int run(String line) {
     StringWriter toOut = new StringWriter();
     StringWriter toErr = new StringWriter();

@@ -1,13 +1,10 @@
 package io.github.skywalker.examples.service.cli;
 
-import io.github.skywalker.api.TextFile;
 import io.github.skywalker.paxos.OutOfMemoryWatch;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.tool.Failures;
+import io.github.skywalker.paxos.tool.OptionFiles;
 import io.github.skywalker.paxos.tool.ServerLifetime;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ResourceBundle;
@@ -45,7 +42,7 @@ public final class Program {
             // In a shell command, a word that begins with @ is data, not a file of options.
             setExpandAtFiles(words.length == 0 || !words[0].equals("shell"));
             if (isExpandAtFiles()) {
-              checkFilesOfOptions(this, words);
+              OptionFiles.check(this, words);
             }
             return super.parseArgs(words);
           }
@@ -63,18 +60,6 @@ public final class Program {
         .getHelpSectionMap()
         .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER, help -> examples(program));
     return program;
-  }
-
-  private static void checkFilesOfOptions(CommandLine program, String... words) {
-    for (String word : words) {
-      if (word.startsWith("@") && new File(word.substring(1)).isFile()) {
-        try {
-          TextFile.requireNoMark(Path.of(word.substring(1)));
-        } catch (IOException unreadable) {
-          throw new CommandLine.ParameterException(program, unreadable.getMessage(), unreadable);
-        }
-      }
-    }
   }
 
   /**

@@ -1,12 +1,15 @@
 package io.github.skywalker.examples.service.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,12 +85,23 @@ public final class ShellLoop {
       return execute(words);
     }
     if (!isTerminal()) {
-      return executeLines(new InputStreamReader(System.in, UTF_8));
+      return executeLines(decode(System.in));
     }
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       interact(terminal, Path.of(System.getProperty("user.home"), "." + name + "_history"));
       return 0;
     }
+  }
+
+  /** Decodes UTF-16 with a byte order mark, which Windows PowerShell writes, or else UTF-8. */
+  static Reader decode(InputStream bytes) throws IOException {
+    PushbackInputStream text = new PushbackInputStream(bytes);
+    int first = text.read();
+    if (first >= 0) {
+      text.unread(first);
+    }
+    // These two bytes do not occur in UTF-8.
+    return new InputStreamReader(text, first == 0xFF || first == 0xFE ? UTF_16 : UTF_8);
   }
 
   @SuppressWarnings("SystemConsoleNull") // null is handled
@@ -129,6 +143,10 @@ public final class ShellLoop {
       words = Words.split(line);
     } catch (IllegalArgumentException unbalanced) {
       err.println("Cannot read this line: " + unbalanced.getMessage());
+      return CommandLine.ExitCode.USAGE;
+    }
+    if (words.get(0).indexOf('\0') >= 0) {
+      err.println("This line is not text, or is in UTF-16 without a byte order mark. Use UTF-8.");
       return CommandLine.ExitCode.USAGE;
     }
     return execute(words);

@@ -30,7 +30,7 @@ public final class Words {
         }
         word.append(line.charAt(i));
         inWord = true;
-      } else if (c == quote) {
+      } else if (quote != 0 && c == quote) {
         quote = 0;
       } else if (quote == 0 && (c == '"' || c == '\'')) {
         quote = c;

@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.service.shell;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -81,6 +83,20 @@ class ShellLoopTest implements ShellLoop.Commands {
     assertEquals(
         0, loop.executeLines(new StringReader("\uFEFFget a\r\n\r\n # Ada's key\r\nget\tb")));
     assertEquals(List.of("get|a", "get|b"), executed);
+  }
+
+  @Test
+  void aScriptInUtf16NeedsItsByteOrderMark() throws IOException {
+    assertEquals(0, executeBytes("\uFEFFget kü\r\n".getBytes(UTF_16LE)));
+    assertEquals(0, executeBytes("\uFEFFget b\r\n".getBytes(UTF_16BE)));
+    assertEquals(0, executeBytes(new byte[0]));
+    assertEquals(2, executeBytes("get c\r\n".getBytes(UTF_16LE)));
+    assertEquals(List.of("get|kü", "get|b"), executed);
+    assertTrue(err.toString().contains("UTF-16 without a byte order mark"), err::toString);
+  }
+
+  private int executeBytes(byte[] script) throws IOException {
+    return loop.executeLines(ShellLoop.decode(new ByteArrayInputStream(script)));
   }
 
   @Test
