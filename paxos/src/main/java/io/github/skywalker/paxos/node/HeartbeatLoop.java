@@ -171,6 +171,14 @@ final class HeartbeatLoop {
     if (stopped) {
       return;
     }
+    try {
+      sendAndControl();
+    } finally {
+      beatLater(); // A fault in a controller must not end the leases of all groups.
+    }
+  }
+
+  private void sendAndControl() {
     collectChanges();
     heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
     if (!timeTold && clocks.isUsed()) {
@@ -184,6 +192,9 @@ final class HeartbeatLoop {
     tieBreaker.beat();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(clock.nanos());
+  }
+
+  private void beatLater() {
     long next = clock.nanos() + periodNanos;
     loop.at(
         next,

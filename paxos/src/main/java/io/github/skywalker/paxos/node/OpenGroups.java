@@ -9,16 +9,22 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open groups of a node by their ids. It reports each iteration, so that tests find the code
  * whose cost grows with the number of groups. Thread: any.
  */
 public final class OpenGroups extends ForwardingMap<Integer, Group> {
-  private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
+  private final Map<Integer, Group> groups;
   private final ChangedGroups changes;
 
   public OpenGroups(ChangedGroups changes) {
+    this(changes, new ConcurrentHashMap<>());
+  }
+
+  OpenGroups(ChangedGroups changes, Map<Integer, Group> groups) {
+    this.groups = groups;
     this.changes = changes;
   }
 
@@ -49,6 +55,13 @@ public final class OpenGroups extends ForwardingMap<Integer, Group> {
       @Override
       protected Map<Integer, ReadOnlyGroup> delegate() {
         return view;
+      }
+
+      /** Looks once. The view would look twice, and fail if the group is opened in between. */
+      @Override
+      public @Nullable ReadOnlyGroup get(@Nullable Object id) {
+        Group group = groups.get(id);
+        return group == null ? null : group.readOnly();
       }
 
       @Override
