@@ -195,9 +195,18 @@ final class HeldProposals {
     }
   }
 
-  /** Ends all proposals, and refuses later ones. */
+  /**
+   * Ends all proposals, and refuses later ones. The router of a known group ends its proposals,
+   * because it may have earlier ones.
+   */
   synchronized void close(String why) {
     closed = why;
+    for (GroupKey key : List.copyOf(queues.keySet())) {
+      int id = key.hasId() ? key.id() : groups.lastIdOf(key.name());
+      if (id != KnownGroups.NO_ID && groups.knows(id)) {
+        release(id, key.hasId() ? groups.nameOf(id) : key.name());
+      }
+    }
     List<Held> all = queues.values().stream().flatMap(ArrayDeque::stream).toList();
     queues.clear();
     isEmpty = true;

@@ -31,6 +31,7 @@ final class NodeSenderTest {
   private final NodeSender sender = new NodeSender(new Copy(), id -> router, loop, loop);
   private boolean isKnown;
   private boolean isOld;
+  private boolean isSilent;
   private int proposed;
 
   private final class Copy implements KnownGroups {
@@ -85,6 +86,9 @@ final class NodeSenderTest {
 
     @Override
     public void send(String node, GroupRequest whole) {
+      if (isSilent) {
+        return;
+      }
       for (GroupRequest request : Runs.fit(whole, false, 0)) {
         boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
         if (!opens) {
@@ -139,6 +143,20 @@ final class NodeSenderTest {
     loop.advance(ofMillis(200));
 
     assertEquals(List.of("1 OK"), results);
+  }
+
+  @Test
+  void aCloseEndsAWaitingNameAfterTheEarlierCallsToItsId() {
+    isKnown = true;
+    isOld = true;
+    isSilent = true;
+    propose(BY_ID, BY_NAME);
+
+    sender.close("closed");
+    var unused = router.close("closed");
+    loop.run();
+
+    assertEquals(List.of("1 UNAVAILABLE", "2 UNAVAILABLE"), results);
   }
 
   @Test

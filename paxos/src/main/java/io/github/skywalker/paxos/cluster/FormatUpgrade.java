@@ -368,6 +368,10 @@ public final class FormatUpgrade {
       long now = clock.nanos(); // Before a founding renews its time.
       if (founds && futures.isEmpty()) {
         leaveOutAbsent();
+        if (step != UpgradeStep.FINISH && !pending.isEmpty() && missesConnectedNode()) {
+          begin(UpgradeStep.ASK); // That node can take the place of one that has left since.
+          return;
+        }
       }
       if (pending.isEmpty()) {
         advance();

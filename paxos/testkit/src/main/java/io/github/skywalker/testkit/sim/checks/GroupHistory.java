@@ -155,7 +155,13 @@ public final class GroupHistory {
           proposal.place,
           proposal.instance);
     } else if (last != null && last.number > number) {
-      fail("results in the order of submission", "%s is answered after %s", proposal, last);
+      fail(
+          "results in the order of submission",
+          "%s gets %s after %s has got %s",
+          proposal,
+          result,
+          last,
+          last.result);
     }
     proposal.result = result;
   }
