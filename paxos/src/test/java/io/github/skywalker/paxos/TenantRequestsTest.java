@@ -93,7 +93,8 @@ final class TenantRequestsTest {
             .grantAll("b", "shared/")
             .build();
     cluster = new ManagedCluster(directory, nodes);
-    cluster.nodeOptions = node -> node.tls(ofNodes);
+    // A test counts the instances of a group, and an election on a busy machine would add one.
+    cluster.nodeOptions = node -> node.tls(ofNodes).lease(Duration.ofSeconds(5));
     cluster.managedOptions =
         managed ->
             (hasPolicy ? managed.clientPolicy(policy) : managed)

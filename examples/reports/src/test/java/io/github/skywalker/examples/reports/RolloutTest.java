@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,16 +39,20 @@ class RolloutTest {
   @Test
   @Timeout(1200)
   void aDeploymentKeepsItsJobsAndItsMapThroughThreeRollouts() throws Exception {
-    check("deployment.yaml", 3);
+    check("deployment.yaml", 3, warning -> false);
   }
 
   @Test
   @Timeout(600)
   void aStatefulSetKeepsItsJobsAndItsMapWhenEachDiskIsRenewed() throws Exception {
-    check("statefulset.yaml", 1);
+    // The nodes report that the address of a lost disk has a new node, also that node itself.
+    check(
+        "statefulset.yaml",
+        1,
+        warning -> warning.matches(".*(but this is|same node id as this) node.*"));
   }
 
-  private void check(String manifest, int rollouts) throws Exception {
+  private void check(String manifest, int rollouts, Predicate<String> isExpected) throws Exception {
     try (Store store = new Store(0, this::work);
         Pods pods = new Pods(new Manifest(manifest), directory, store.port())) {
       try {
@@ -74,6 +79,7 @@ class RolloutTest {
                 .logs()
                 .lines()
                 .filter(line -> line.matches(".* (WARN|ERROR) .*] i[.a-z]*\\.s(kywalker)?\\..*"))
+                .filter(isExpected.negate())
                 .toList());
       } catch (Exception | AssertionError failure) {
         failure.addSuppressed(new AssertionError(pods.processes.logs()));
