@@ -379,6 +379,7 @@ final class Acceptor {
     Invariant.check(!isSuspended(), "A vote of an acceptor that is suspended");
     // Rule A3.
     if (!instances.isChosen(instance) && !isVotedFor(ballot, instance, value)) {
+      out.overwrite(instances.get(instance), value);
       instances.accept(instance, ballot, value);
       out.write(new Write.Accepted(instance, ballot, value, instances.chosenUpTo()));
     }

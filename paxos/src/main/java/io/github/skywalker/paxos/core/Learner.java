@@ -313,6 +313,7 @@ final class Learner {
     // If the vote on disk is for the same value, the disk holds the value already. Otherwise, Rule
     // D5 applies.
     if (slot == null || !slot.value.equals(value)) {
+      out.overwrite(slot, value);
       out.write(new Write.Chosen(instance, value, instances.chosenUpTo()));
     }
     choose(instance, value);

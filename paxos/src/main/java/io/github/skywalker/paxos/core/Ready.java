@@ -35,6 +35,9 @@ public final class Ready {
    */
   public long serial;
 
+  /** Whether a write replaces a vote for another value. Rule V6. */
+  public boolean replacesVote;
+
   /**
    * The instance of the checkpoint that was installed in this step, or 0. If there is one, {@link
    * #outcomes} must be carried out before {@link #writes}: the machines skip the covered instances

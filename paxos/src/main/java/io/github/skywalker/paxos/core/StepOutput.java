@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.machine.Value;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the output of a step in a {@link Ready}, and knows which writes are synced. All writes
@@ -69,6 +71,11 @@ final class StepOutput {
 
   void write(Write write) {
     ready.write(write);
+  }
+
+  /** Notes that the value of a slot, which may be absent, is written anew. Rule V6. */
+  void overwrite(Instances.@Nullable Slot slot, Value value) {
+    ready.replacesVote |= slot != null && !slot.value.equals(value);
   }
 
   /** Sends a message when all writes up to now are synced. Rule D2. */

@@ -8,7 +8,8 @@ import java.util.ArrayDeque;
 /**
  * Makes machines that store their own state wait until the log holds each value on disk. Rule V6.
  * They do not wait for a log that has stalled, because all callbacks and listeners would wait with
- * them. Thread: group loop.
+ * them. But they wait while the log may hold a vote for another value, since the next start would
+ * take that vote for the applied value. Thread: group loop.
  */
 final class WriteAhead {
 
@@ -19,6 +20,9 @@ final class WriteAhead {
 
   /** The unsynced steps whose instance is lower than those of all later steps. */
   private final ArrayDeque<Step> unsynced = new ArrayDeque<>(0);
+
+  /** The unsynced steps that replace a vote. */
+  private final ArrayDeque<Step> replacing = new ArrayDeque<>(0);
 
   private long writtenSteps;
   private long syncedSteps;
@@ -42,21 +46,35 @@ final class WriteAhead {
         unsynced.removeLast();
       }
       unsynced.add(new Step(++writtenSteps, lowest));
+      if (ready.replacesVote) {
+        replacing.add(unsynced.getLast());
+      }
     }
     update();
   }
 
   /** Notes that the records of a step are on disk. Steps are synced in order. */
   void synced(Ready ready) {
-    if (lowestInstance(ready) != Long.MAX_VALUE && unsynced.getFirst().number == ++syncedSteps) {
-      unsynced.removeFirst();
-      update();
+    if (lowestInstance(ready) == Long.MAX_VALUE) {
+      return;
     }
+    if (unsynced.getFirst().number == ++syncedSteps) {
+      unsynced.removeFirst();
+    }
+    if (ready.replacesVote) {
+      replacing.removeFirst();
+    }
+    update();
   }
 
   private void update() {
     long instance =
         isStalled || unsynced.isEmpty() ? Long.MAX_VALUE : unsynced.getFirst().lowest - 1;
+    if (isStalled) {
+      for (Step step : replacing) {
+        instance = Math.min(instance, step.lowest - 1);
+      }
+    }
     if (instance != loggedUpTo) {
       loggedUpTo = instance;
       applier.setLoggedUpTo(instance);

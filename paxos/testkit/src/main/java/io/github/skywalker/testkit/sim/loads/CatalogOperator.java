@@ -45,6 +45,9 @@ public final class CatalogOperator implements Bookings.Names {
     /** Whether its deletion was requested. */
     public boolean isDeleted;
 
+    /** The number of requested creations. A late one can follow the deletion. */
+    int creations;
+
     Created(String name, int replicas) {
       this.name = name;
       this.leastReplicas = replicas;
@@ -218,6 +221,7 @@ public final class CatalogOperator implements Bookings.Names {
     if (!host.isOpen()) {
       return;
     }
+    group.creations++;
     call(
         host,
         "create",

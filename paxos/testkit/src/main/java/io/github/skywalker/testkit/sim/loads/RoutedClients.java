@@ -154,7 +154,11 @@ public final class RoutedClients {
           CatalogOperator.Created group = operator.anyGroup(random);
           if (group != null) {
             agenda.note("host %d, group %d", host.id(), group.id);
-            names.put(group.id, group.name);
+            if (group.isDeleted && group.creations > 1) {
+              names.remove(group.id); // The name may belong to a new group now.
+            } else {
+              names.put(group.id, group.name);
+            }
             host.call(() -> request.send(random, host, group));
           }
         });
