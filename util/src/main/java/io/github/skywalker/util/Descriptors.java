@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Recognizes errors that are caused by a lack of file descriptors. Such an error seems to concern
@@ -25,6 +26,13 @@ public final class Descriptors {
    */
   public static void readLimit() {
     // The limit is read when this class is initialized.
+  }
+
+  /** Returns the limit on the open files of this process; empty if it is unknown. */
+  public static OptionalInt knownLimit() {
+    return LIMIT.matches("\\d{1,9} ")
+        ? OptionalInt.of(Integer.parseInt(LIMIT.strip()))
+        : OptionalInt.empty();
   }
 
   private static String limit() {

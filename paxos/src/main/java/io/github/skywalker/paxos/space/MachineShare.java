@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.space;
 
+import io.github.skywalker.util.Descriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MachineShare {
 
+  private static final int ASSUMED_FILE_LIMIT = 8192;
+
   /** A process uses few volumes, so none is ever removed. */
   private static final Map<Object, MachineShare> VOLUMES = new ConcurrentHashMap<>();
 
@@ -26,6 +29,11 @@ public final class MachineShare {
             ? Files.getAttribute(directory, "unix:dev")
             : Files.getFileStore(directory);
     return VOLUMES.computeIfAbsent(volume, id -> new MachineShare());
+  }
+
+  /** Returns the open files that machines may use. The others are for the log and the sockets. */
+  public static int openFiles() {
+    return Descriptors.knownLimit().orElse(ASSUMED_FILE_LIMIT) / 2;
   }
 
   /** Sets the free space that a plan has given to other uses. */

@@ -52,6 +52,9 @@ final class Budget {
   /** RocksDB raises a lower limit of open files to this number. */
   static final int MIN_FILES_PER_DATABASE = 20;
 
+  /** The memory that an open database may need for itself, beside the shared cache. */
+  private static final int BYTES_PER_DATABASE = 256 << 10;
+
   private static final int MAX_FILES_PER_DATABASE = 1024;
   private static final int COMMIT_CHECK_MILLIS = 1000;
   private static final long MAX_DEFERRED_BYTES = 16 << 20;
@@ -100,6 +103,7 @@ final class Budget {
           new LinkedBlockingQueue<>(),
           daemons("rocksdb-compaction-%d"));
 
+  final OpenDatabases places;
   final CommitBudget commits;
   final BackgroundRate background;
 
@@ -132,6 +136,9 @@ final class Budget {
     this.memoryBytes = memoryBytes;
     this.threads = threads;
     this.openFiles = openFiles;
+    this.places =
+        new OpenDatabases(
+            (int) Math.min(openFiles / MIN_FILES_PER_DATABASE, memoryBytes / BYTES_PER_DATABASE));
     this.cache = new LRUCache(memoryBytes, 2, false, 0.5);
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);

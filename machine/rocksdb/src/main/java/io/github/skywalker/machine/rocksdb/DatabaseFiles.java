@@ -18,7 +18,7 @@ final class DatabaseFiles {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
   private final Path directory;
-  private final Budget budget;
+  final Budget budget;
   private final AtomicLong links = new AtomicLong();
 
   /** The newest version of RocksDB that has written to the database, including this process. */
@@ -29,15 +29,51 @@ final class DatabaseFiles {
     this.budget = budget;
   }
 
+  /** Creates the directory, and deletes the files that a crash has left beside it. */
+  void prepare() throws IOException {
+    DataPaths.create(directory);
+    delete(sibling(".damaged"));
+    delete(sibling(".new"));
+    delete(sibling(".links"));
+  }
+
+  /** Returns the instance of the last {@link #noteIdle}; 0 if the files may have changed since. */
+  long idleInstance() {
+    try {
+      return Files.exists(sibling(".rebuild")) ? 0 : IdleMark.read(directory);
+    } catch (IOException unreadable) {
+      log.debug("{} is opened, because its mark cannot be read", this, unreadable);
+      return 0;
+    }
+  }
+
+  /** Notes the instance of the database, which has just been closed. */
+  void noteIdle(long instance) {
+    try {
+      IdleMark.write(directory, instance);
+    } catch (IOException failure) {
+      log.debug("{} has no mark, so the next start opens it", this, failure);
+    }
+  }
+
+  /** Returns whether the directory has never held a database. */
+  boolean isBlank() throws IOException {
+    return !Files.exists(sibling(".rebuild"))
+        && (Files.notExists(directory)
+            || (Files.isDirectory(directory) && MoreFiles.listFiles(directory).isEmpty()));
+  }
+
+  /** Returns the volume of the directory, which must exist. */
+  SharedVolume volume() throws IOException {
+    return budget.volumeOf(directory);
+  }
+
   /**
    * Opens the database. Creates a new one if there is none, if it is damaged, or if it was marked
    * for a rebuild.
    */
   RocksFiles open() throws IOException {
-    DataPaths.create(directory);
-    delete(sibling(".damaged"));
-    delete(sibling(".new"));
-    delete(sibling(".links"));
+    prepare();
     if (Files.exists(sibling(".rebuild"))) {
       return rebuild("a damaged record was found in it");
     }
@@ -163,7 +199,8 @@ final class DatabaseFiles {
     return opened;
   }
 
-  private RocksFiles load() throws IOException {
+  /** Opens the database, and replaces nothing. */
+  RocksFiles load() throws IOException {
     RocksVersion former = RocksVersion.writerOf(directory);
     writer = former.isNewerThan(RocksVersion.running()) ? former : RocksVersion.running();
     RocksFiles db = new RocksFiles(directory, budget, writer);

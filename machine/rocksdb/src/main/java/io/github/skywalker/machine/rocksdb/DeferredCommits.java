@@ -20,7 +20,6 @@ final class DeferredCommits {
   final Lock lock = new ReentrantLock();
 
   private final CommitBudget budget;
-  private final long batchBytes;
   private RocksDatabase database;
   private volatile long executedUpTo;
   private long reservedBytes;
@@ -39,8 +38,7 @@ final class DeferredCommits {
 
   DeferredCommits(RocksDatabase database) {
     this.database = database;
-    this.budget = database.db().budget.commits;
-    this.batchBytes = database.db().space.volume.batchBytes();
+    this.budget = database.commitBudget();
     this.executedUpTo = database.committedInstance();
   }
 
@@ -61,7 +59,7 @@ final class DeferredCommits {
       age = Age.NEW;
       budget.add(this);
     }
-    if (reservedBytes >= Math.min(batchBytes, database.db().writer.delay.batchBytes())) {
+    if (reservedBytes >= database.batchBytes()) {
       startCommit();
     }
   }
@@ -145,10 +143,34 @@ final class DeferredCommits {
             finish();
           } else if (age == Age.NEW) {
             age = Age.SEEN_BY_TIMER;
-          } else if (!isWoken && !database.isWriting()) {
-            startCommit();
+          } else if (isOpen()) {
+            commitIfPossible();
+          } else if (age != Age.NONE) {
+            budget.postpone(this);
           }
         });
+  }
+
+  /** Commits also if that opens the database. Thread: the timer of the budget. */
+  void commitForSpace() {
+    ifIdle(
+        () -> {
+          if (database.isUsable()) {
+            commitIfPossible();
+          } else {
+            finish();
+          }
+        });
+  }
+
+  private void commitIfPossible() {
+    if (!isWoken && !database.isWriting()) {
+      startCommit();
+    }
+  }
+
+  private boolean isOpen() {
+    return database.handle().present() != null;
   }
 
   /** Thread: any. */
@@ -166,10 +188,13 @@ final class DeferredCommits {
     }
   }
 
-  /** Commits if the database is usable. Otherwise the changes may include half an instance. */
+  /**
+   * Commits if the database is usable, because otherwise the changes may include half an instance.
+   * It opens no database, since the next start executes a few instances faster than that.
+   */
   void finish() {
     try {
-      if (age != Age.NONE && !isWoken && database.isUsable()) {
+      if (age != Age.NONE && !isWoken && database.isUsable() && isOpen()) {
         commit(executedUpTo);
       }
     } catch (UncheckedIOException failure) {

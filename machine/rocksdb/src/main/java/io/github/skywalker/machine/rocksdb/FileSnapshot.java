@@ -30,7 +30,7 @@ final class FileSnapshot implements Checkpoint.Snapshot {
 
   private final RocksDatabase database;
   private final Path links;
-  private final CompletableFuture<Boolean> linked;
+  private final CompletableFuture<RocksFiles> linked;
 
   /** The tables that were linked into the checkpoint; null until it is written. */
   private volatile @Nullable List<TableFiles.Table> shared;
@@ -46,7 +46,7 @@ final class FileSnapshot implements Checkpoint.Snapshot {
             db -> {
               db.link(links);
               db.space.setCaptured(TableFiles.shared(MoreFiles.listFiles(links)));
-              return true;
+              return db;
             });
   }
 
@@ -58,10 +58,10 @@ final class FileSnapshot implements Checkpoint.Snapshot {
   @Override
   public void writeTo(Path directory) throws IOException {
     try {
-      linked.join();
+      RocksFiles db = linked.join();
       Path copy = Files.createDirectory(directory.resolve(DIRECTORY));
       TableFiles.share(links, copy);
-      checksums = database.db().verify(copy);
+      checksums = db.verify(copy);
       shared = TableFiles.shared(MoreFiles.listFiles(copy));
     } catch (DamageException damage) {
       throw requireNonNull(database.fail(damage).getCause());
@@ -84,8 +84,11 @@ final class FileSnapshot implements Checkpoint.Snapshot {
   @Override
   public void close() {
     var unused = linked.handle((done, failure) -> true).join();
-    Optional.ofNullable(shared).ifPresent(database.db().space::setLinked);
-    database.db().space.setCaptured(List.of());
+    RocksFiles open = database.handle().present(); // Otherwise its next opening counts the links.
+    if (open != null) {
+      Optional.ofNullable(shared).ifPresent(open.space::setLinked);
+      open.space.setCaptured(List.of());
+    }
     try {
       DatabaseFiles.delete(links);
     } catch (IOException failure) {

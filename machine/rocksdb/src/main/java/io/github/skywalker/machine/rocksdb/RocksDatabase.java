@@ -47,7 +47,8 @@ public final class RocksDatabase implements AutoCloseable {
   private static final String FILES_ARE_KEPT = "its files are kept, and it must be opened again";
 
   private final DatabaseFiles files;
-  private final RocksFiles db;
+  private final DatabaseHandle handle;
+  private final SharedVolume volume;
   private final Executor writers;
 
   private Changes pending = new Changes();
@@ -72,21 +73,33 @@ public final class RocksDatabase implements AutoCloseable {
   /** The failure that has ended the use of RocksDB; null if there is none. */
   private volatile @Nullable IOException broken;
 
-  RocksDatabase(DatabaseFiles files, RocksFiles db, Executor writers) throws IOException {
+  RocksDatabase(DatabaseFiles files, DatabaseHandle handle) throws IOException {
     this.files = files;
-    this.db = db;
-    this.writers = writers;
+    this.handle = handle;
+    this.writers = files.budget.writers;
+    this.committedInstance = handle.storedInstance();
     try {
-      this.committedInstance = db.reader.storedInstance();
+      this.volume = files.volume();
     } catch (IOException unreadable) {
-      db.close();
+      handle.close();
       throw unreadable;
     }
   }
 
   /** Thread: any. */
-  RocksFiles db() {
-    return db;
+  DatabaseHandle handle() {
+    return handle;
+  }
+
+  CommitBudget commitBudget() {
+    return files.budget.commits;
+  }
+
+  /** Returns the size from which the changes of several instances should be written. */
+  long batchBytes() {
+    RocksFiles open = handle.present();
+    return Math.min(
+        volume.limits.batchBytes(), open == null ? Long.MAX_VALUE : open.writer.delay.batchBytes());
   }
 
   /* Records. */
@@ -103,7 +116,7 @@ public final class RocksDatabase implements AutoCloseable {
     }
     requireUsable();
     try {
-      return db.reader.get(key, null, true);
+      return handle.isBlank() ? null : handle.use(db -> db.reader.get(key, null, true));
     } catch (IOException error) {
       throw fail(error);
     }
@@ -116,7 +129,7 @@ public final class RocksDatabase implements AutoCloseable {
   public List<Row> page(byte[] from, byte[] to, int limit) {
     await(lastWrite);
     try {
-      return db.reader.page(from, to, limit, pending, null);
+      return handle.use(db -> db.reader.page(from, to, limit, pending, null));
     } catch (IOException error) {
       throw fail(error);
     }
@@ -160,7 +173,7 @@ public final class RocksDatabase implements AutoCloseable {
    * with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}.
    */
   public void freeDeletedSpace() {
-    db.volume.wantDeletedSpace();
+    volume.wantDeletedSpace();
   }
 
   /* Commits. */
@@ -244,11 +257,16 @@ public final class RocksDatabase implements AutoCloseable {
     isIncomplete = instance == 0;
     return () -> {
       try {
-        db.writer.write(changes, instance);
-        unwritten = null;
-        if (completes) {
-          db.writer.startFlush(); // The files may have the incomplete state.
-        }
+        var unused =
+            handle.use(
+                db -> {
+                  db.writer.write(changes, instance);
+                  unwritten = null;
+                  if (completes) {
+                    db.writer.startFlush(); // The files may have the incomplete state.
+                  }
+                  return true;
+                });
       } catch (IOException error) {
         throw fail(error);
       }
@@ -284,26 +302,26 @@ public final class RocksDatabase implements AutoCloseable {
   public void flush() {
     await(writing);
     try {
-      db.writer.flush();
+      var unused =
+          handle.use(
+              db -> {
+                db.writer.flush();
+                return true;
+              });
     } catch (IOException error) {
       throw failIfDamaged(error);
     }
   }
 
-  /** An operation of {@link #afterCommit}. */
-  interface Step<T> {
-    T run(RocksFiles db) throws IOException;
-  }
-
   /** Runs a step in the background, after the last commit is written and before the next one is. */
-  <T> CompletableFuture<T> afterCommit(Step<T> step) {
+  <T> CompletableFuture<T> afterCommit(DatabaseHandle.Use<T> step) {
     requireUsable();
     CompletableFuture<?> written = writing;
     CompletableFuture<T> result =
         written.thenApplyAsync(
             done -> {
               try {
-                return step.run(db);
+                return handle.use(step);
               } catch (IOException failure) {
                 throw failIfDamaged(failure);
               }
@@ -369,7 +387,8 @@ public final class RocksDatabase implements AutoCloseable {
 
   private RocksDatabase replace(@Nullable Path copied) throws IOException {
     close();
-    return new RocksDatabase(files, files.replace(copied), writers);
+    return new RocksDatabase(
+        files, DatabaseHandle.opened(files, files.budget.places, () -> files.replace(copied)));
   }
 
   /* Failures and the end. */
@@ -445,7 +464,7 @@ public final class RocksDatabase implements AutoCloseable {
    * Thread: any.
    */
   public void beginStop() {
-    db.writer.beginStop();
+    handle.beginStop();
   }
 
   /**
@@ -454,10 +473,10 @@ public final class RocksDatabase implements AutoCloseable {
    */
   @Override
   public void close() {
-    db.writer.beginStop();
+    handle.beginStop();
     var unused = writing.handle((written, failure) -> true).join();
     closed = true;
-    db.close();
+    handle.close();
   }
 
   /** Returns "The database" and its directory, as the start of a message. */

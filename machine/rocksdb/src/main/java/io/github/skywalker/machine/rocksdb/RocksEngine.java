@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.paxos.space.MachineShare;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ public final class RocksEngine implements AutoCloseable {
   }
 
   /**
-   * Opens the database in a directory. The database is empty if it is new, or was damaged.
+   * Opens the database in a directory. The database is empty if it is new, or was damaged. If it
+   * was closed for being idle, or is new and {@linkplain Builder#openFiles finds no place}, its
+   * files are opened by the first call that needs them. That call then reports their failures.
    *
    * @param directory is created if necessary, and must hold nothing else, because a rebuild deletes
    *     it. The database also uses this path with the suffixes {@code .damaged}, {@code .links},
@@ -34,7 +37,7 @@ public final class RocksEngine implements AutoCloseable {
    */
   public RocksDatabase open(Path directory) throws IOException {
     DatabaseFiles files = new DatabaseFiles(directory, budget);
-    return new RocksDatabase(files, files.open(), budget.writers);
+    return new RocksDatabase(files, DatabaseHandle.of(files, budget.places));
   }
 
   /** Deletes a closed database, if it exists. A crash leaves no part of it under its name. */
@@ -68,7 +71,7 @@ public final class RocksEngine implements AutoCloseable {
     private long memoryBytes = 128L << 20;
     private int threads = 2;
     private boolean compactionsYield = true;
-    private int openFiles = 4096;
+    private int openFiles = Math.max(Budget.MIN_FILES_PER_DATABASE, MachineShare.openFiles());
     private @Nullable Path libraryDirectory;
 
     private Builder() {}
@@ -111,9 +114,11 @@ public final class RocksEngine implements AutoCloseable {
     }
 
     /**
-     * Sets the number of files that all databases keep open. They get equal shares, but each at
-     * least 20 and at most 1,024. A small database uses less than its share. At least 20. Default:
-     * 4,096.
+     * Sets the number of files that all databases keep open. The open databases get equal shares of
+     * 20 to 1,024 files, and at least 256 KiB of {@link #memoryBytes} each. If a further one is
+     * needed, the one that has been idle longest is closed until its next use. At least 20.
+     * Default: half of the limit of the process, which leaves the other half to the log and the
+     * sockets; 4,096 if that limit is unknown.
      */
     public Builder openFiles(int count) {
       checkArgument(

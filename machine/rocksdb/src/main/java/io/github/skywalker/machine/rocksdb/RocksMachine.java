@@ -309,7 +309,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
       if (executedUpTo() > 0
           || database.isIncomplete()
           || !database.isUsable()
-          || database.db().writer.isStopping()) {
+          || database.handle().isStopping()) {
         use(database.clear());
         commits.onCleared(database);
       }

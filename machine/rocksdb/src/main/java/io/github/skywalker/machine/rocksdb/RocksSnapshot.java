@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
@@ -15,19 +16,27 @@ import org.rocksdb.Snapshot;
  * Thread: any, one at a time.
  */
 public final class RocksSnapshot implements AutoCloseable {
+  private record Moment(RocksReader reader, Snapshot snapshot) {}
+
   private final RocksDatabase database;
-  private final CompletableFuture<Snapshot> moment;
-  private volatile boolean closed;
+  private final CompletableFuture<Moment> moment;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   RocksSnapshot(RocksDatabase database) {
     this.database = database;
-    this.moment = database.afterCommit(db -> db.reader.snapshot());
+    this.moment =
+        database.afterCommit(
+            db -> {
+              Moment taken = new Moment(db.reader, db.reader.snapshot());
+              database.handle().hold(); // A snapshot ends with its RocksDB.
+              return taken;
+            });
   }
 
   /** Like {@link RocksDatabase#get}. */
   public byte @Nullable [] get(byte[] key) {
     try {
-      return RocksFiles.isReserved(key) ? null : database.db().reader.get(key, moment(), false);
+      return RocksFiles.isReserved(key) ? null : moment().reader.get(key, moment().snapshot, false);
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
@@ -36,7 +45,7 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Like {@link RocksDatabase#page}. It fails after {@link RocksDatabase#beginStop}. */
   public List<Row> page(byte[] from, byte[] to, int limit) {
     try {
-      return database.db().reader.page(from, to, limit, moment());
+      return moment().reader.page(from, to, limit, moment().snapshot);
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
@@ -45,7 +54,7 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Like {@link #get}, but uses the cache like the reads of commands. */
   byte @Nullable [] getForQuery(byte[] key) {
     try {
-      return database.db().reader.get(key, moment(), true);
+      return moment().reader.get(key, moment().snapshot, true);
     } catch (IOException failure) {
       throw database.fail(failure);
     }
@@ -54,14 +63,14 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Like {@link #page}, but uses the cache and handles deleted keys like the reads of commands. */
   List<Row> pageForQuery(byte[] from, byte[] to, int limit) {
     try {
-      return database.db().reader.page(from, to, limit, new Changes(), moment());
+      return moment().reader.page(from, to, limit, new Changes(), moment().snapshot);
     } catch (IOException failure) {
       throw database.fail(failure);
     }
   }
 
-  private Snapshot moment() throws IOException {
-    if (closed) {
+  private Moment moment() throws IOException {
+    if (closed.get()) {
       throw new IOException("the snapshot is closed");
     }
     try {
@@ -74,7 +83,13 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Lets RocksDB drop the records that only this snapshot needs. A second call does nothing. */
   @Override
   public void close() {
-    closed = true;
-    var unused = moment.thenAccept(database.db().reader::release);
+    if (!closed.getAndSet(true)) {
+      var unused =
+          moment.thenAccept(
+              taken -> {
+                taken.reader.release(taken.snapshot);
+                database.handle().release();
+              });
+    }
   }
 }

@@ -47,7 +47,7 @@ final class SnapshotQuery implements CapturedQuery, KeyValueReader {
     } catch (UncheckedIOException unusable) {
       throw lostState(unusable);
     }
-    if (database.db().writer.isStopping()) {
+    if (database.handle().isStopping()) {
       throw lostState(null);
     }
   }

@@ -65,7 +65,7 @@ class FullVolumeTest {
     Blobs(int node, RocksDatabase database) {
       super(database, CODECS);
       this.node = node;
-      this.firstWriter = database.db().writer;
+      this.firstWriter = database.handle().present().writer;
     }
 
     @Override

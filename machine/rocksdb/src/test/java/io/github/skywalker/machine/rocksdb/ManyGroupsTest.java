@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyGroupsTest {
   private static final int GROUPS = 1000;
   private static final int KEYS = 20;
+  private static final int OPEN_FILES = 2048;
   private static final Codecs<String, String, String> CODECS =
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());
 
@@ -66,7 +67,7 @@ class ManyGroupsTest {
   void allGroupsWriteCheckpointsAndRestartWithinTheBudget() throws Exception {
     long filesBefore = count("fd");
     long threadsBefore = count("task");
-    try (RocksEngine engine = RocksEngine.builder().build()) {
+    try (RocksEngine engine = RocksEngine.builder().openFiles(OPEN_FILES).build()) {
       try (Node node = start(engine)) {
         for (int key = 0; key < KEYS; key++) {
           List<CompletableFuture<ProposeResult>> proposals = new ArrayList<>();
@@ -81,7 +82,7 @@ class ManyGroupsTest {
         long files = count("fd") - filesBefore;
         long threads = count("task") - threadsBefore;
         System.out.printf("%d more files, %d more threads, %s%n", files, threads, resident());
-        assertTrue(files < 10 * GROUPS, () -> files + " files");
+        assertTrue(files < OPEN_FILES, () -> files + " files");
         assertTrue(threads < 100, () -> threads + " threads");
       }
 

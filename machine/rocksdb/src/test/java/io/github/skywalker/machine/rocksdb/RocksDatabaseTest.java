@@ -176,8 +176,9 @@ class RocksDatabaseTest {
     }
 
     assertEquals(List.of(), tables(0));
-    assertTrue(busy.db().bufferBytes() > 500_000);
-    long held = idle.stream().mapToLong(database -> database.db().bufferBytes()).sum();
+    assertTrue(busy.handle().present().bufferBytes() > 500_000);
+    long held =
+        idle.stream().mapToLong(database -> database.handle().present().bufferBytes()).sum();
     assertTrue(held < MEMORY_BYTES / 3, () -> held + " bytes");
   }
 

@@ -56,7 +56,7 @@ class RocksMachineTest {
 
     Scripted(RocksDatabase database) {
       super(database, CODECS);
-      this.files = database.db();
+      this.files = database.handle().present();
     }
 
     @Override
