@@ -96,6 +96,19 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Like {@link GroupHandle#hasRoom}, for a static or managed group with an id. It is true for a
+   * group that this node cannot propose to, so that the next proposal reports the cause.
+   */
+  default boolean hasRoom(int group) {
+    throw new UnsupportedOperationException("This node does not know its waiting proposals");
+  }
+
+  /** Like {@link GroupHandle#awaitRoom}, for a static or managed group with an id. */
+  default CompletableFuture<Void> awaitRoom(int group) {
+    throw new UnsupportedOperationException("This node does not know its waiting proposals");
+  }
+
+  /**
    * Waits until the state machines of this node are recent enough for a read. With {@link
    * ReadConsistency#LINEARIZABLE}, they have then applied everything that any node acknowledged
    * before the call.

@@ -382,6 +382,24 @@ public final class PaxosNode implements Node {
     return result;
   }
 
+  @Override
+  public boolean hasRoom(int group) {
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().hasRoom(group);
+    }
+    Group found = groups.getUnlessClosed(group);
+    return found == null || found.proposals().hasRoom();
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom(int group) {
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().awaitRoom(group);
+    }
+    Group found = groups.getUnlessClosed(group);
+    return found == null ? CompletableFuture.completedFuture(null) : found.proposals().awaitRoom();
+  }
+
   private CompletableFuture<ProposeResult> newFuture(int group) {
     if (managed != null && managed.requests().isRouted(group)) {
       return managed.requests().newFuture(group);

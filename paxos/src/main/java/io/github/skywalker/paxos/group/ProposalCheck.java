@@ -168,6 +168,15 @@ public final class ProposalCheck {
     return refusal != null ? refusal : takePlace(bytes);
   }
 
+  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  boolean hasRoom() {
+    int waiting = pending.taken();
+    return waiting == 0
+        || (waitLimit.isShort(waiting)
+            && pending.isFarFromBounds()
+            && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2);
+  }
+
   /** See {@link WaitLimit#isBusy}. */
   boolean isBusy(long waitedNanos) {
     return waitLimit.isBusy(waitedNanos);

@@ -100,6 +100,7 @@ public final class Proposals {
   private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
+  private final RoomWaiters waiters;
 
   /** The callbacks that are running now; null if there are none. */
   private final AtomicReference<@Nullable Calls> running = new AtomicReference<>();
@@ -129,6 +130,17 @@ public final class Proposals {
     this.callbacks = callbacks;
     this.results = results;
     this.wakeup = wakeup;
+    this.waiters = new RoomWaiters(check::hasRoom, callbacks);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  public boolean hasRoom() {
+    return check.hasRoom();
+  }
+
+  /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
+  public CompletableFuture<Void> awaitRoom() {
+    return waiters.add();
   }
 
   /**
@@ -431,6 +443,7 @@ public final class Proposals {
       }
     }
     interrupts.restore();
+    waiters.offerSoon();
     return others;
   }
 
@@ -463,6 +476,7 @@ public final class Proposals {
     counted.end();
     wakeup.wakeIfOwed();
     running.compareAndSet(calls, calls.blocked);
+    waiters.offerSoon();
     interrupts.restore();
   }
 

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses proposals of one group that would wait too long, because more are proposed than answered
@@ -66,8 +67,8 @@ final class WaitLimit {
 
   private volatile long lastRefusal;
 
-  /** The refusal for the present period. Cached, since its text is expensive to build. */
-  private volatile ProposeResult refusal = ProposeResult.of(Status.OVERLOADED, "");
+  /** The refusal for the present period; null before its first use. Its text is expensive. */
+  private volatile @Nullable ProposeResult refusal;
 
   /**
    * Creates the limit of a group.
@@ -121,7 +122,29 @@ final class WaitLimit {
 
   /** Returns the answer to a proposal for which {@link #admits} has returned false. */
   ProposeResult refusal() {
-    return refusal;
+    ProposeResult known = refusal;
+    return known != null ? known : describe();
+  }
+
+  private synchronized ProposeResult describe() {
+    ProposeResult described =
+        ProposeResult.of(
+            Status.OVERLOADED,
+            "group "
+                + group
+                + " answers "
+                + Math.round(rate * TimeUnit.SECONDS.toNanos(1))
+                + " proposals per second, and more than "
+                + limit
+                + " proposals are waiting");
+    refusal = described;
+    return described;
+  }
+
+  /** Whether the group answers this many proposals in a short time, as far as it has shown. */
+  boolean isShort(int waiting) {
+    int measured = limit;
+    return waiting < (measured == Integer.MAX_VALUE ? FREE_IN_GROUP : measured);
   }
 
   /** Counts proposals of the group that are answered. */
@@ -137,15 +160,6 @@ final class WaitLimit {
     periodStart = now;
     long longest = LONGEST_WAIT_NANOS + 4 * roundTripNanos.getAsLong();
     limit = (int) Math.min(Integer.MAX_VALUE, Math.max(FREE_IN_GROUP, rate * longest));
-    refusal =
-        ProposeResult.of(
-            Status.OVERLOADED,
-            "group "
-                + group
-                + " answers "
-                + Math.round(rate * TimeUnit.SECONDS.toNanos(1))
-                + " proposals per second, and more than "
-                + limit
-                + " proposals are waiting");
+    refusal = null;
   }
 }

@@ -66,6 +66,16 @@ public final class RoutedCalls {
     routers.sender().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
   }
 
+  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  public boolean hasRoom(int group) {
+    return routers.sender().hasRoom(GroupKey.of(group));
+  }
+
+  /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
+  public CompletableFuture<Void> awaitRoom(int group) {
+    return routers.sender().awaitRoom(GroupKey.of(group));
+  }
+
   /** Returns a future that the callback of a routed proposal will complete. */
   public <T> CompletableFuture<T> newFuture(int group) {
     return routers.sender().newFuture(GroupKey.of(group));

@@ -39,6 +39,13 @@ public final class NodeQuota {
         || (hasReserve && bounds.takeReserve(count, size, held, heldBytes));
   }
 
+  /** See {@link RequestBounds#isBelowShare}. Without a reserve, half of the limits must be free. */
+  boolean isBelowShare(int held, long heldBytes) {
+    return hasReserve
+        ? bounds.isBelowShare(held, heldBytes)
+        : taken() < bounds.maxRequests() / 2 && takenBytes() < bounds.maxBytes() / 2;
+  }
+
   void giveBack(int shard, int count, long size) {
     bounds.giveBack(shard, count, size);
   }

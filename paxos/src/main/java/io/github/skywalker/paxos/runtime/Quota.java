@@ -74,6 +74,13 @@ public final class Quota {
     return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
   }
 
+  /** Whether the waiting requests are far from all bounds. */
+  public boolean isFarFromBounds() {
+    return taken() < most / 2
+        && takenBytes() < mostBytes / 2
+        && within.isBelowShare(taken(), takenBytes());
+  }
+
   /** Returns the number of requests that wait. */
   public int taken() {
     return taken.get();

@@ -116,6 +116,18 @@ class ClientPortTest {
     client.expect("+OK\r\n".repeat(sent));
   }
 
+  @Test
+  void aGroupWithoutRoomGetsOneBatchAtATimeAndNoCommandFails() throws Exception {
+    node.hold();
+    node.setRoom(false);
+    int before = node.started();
+    client.send(("SET k " + "v".repeat(50_000) + "\r\n").repeat(12));
+    Conditions.await("all commands", () -> begun() >= 12);
+    assertEquals(before + 1, node.started());
+    node.release();
+    client.expect("+OK\r\n".repeat(12));
+  }
+
   /** Returns the number of commands that have begun, without those of this method. */
   private long begun() throws IOException {
     return server.info("total_commands_processed") - questions++;

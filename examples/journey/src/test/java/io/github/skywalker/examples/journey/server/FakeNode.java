@@ -54,6 +54,7 @@ public final class FakeNode implements Node {
   private final Queue<ProposeResult> refusals = new ArrayDeque<>();
   private final Queue<Runnable> held = new ArrayDeque<>();
   private volatile boolean leads = true;
+  private volatile boolean hasRoom = true;
   private boolean holding;
   private int started;
   private boolean closed;
@@ -85,6 +86,15 @@ public final class FakeNode implements Node {
 
   static FakeNode startInFormat1(NodeOptions options) {
     return new FakeNode(options, false, new Command.Delete(List.of()).encode());
+  }
+
+  @Override
+  public boolean hasRoom(int group) {
+    return hasRoom;
+  }
+
+  void setRoom(boolean present) {
+    hasRoom = present;
   }
 
   @Override

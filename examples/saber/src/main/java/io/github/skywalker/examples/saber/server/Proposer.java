@@ -50,9 +50,9 @@ final class Proposer {
     this.node = node;
   }
 
-  /** Whether so many bytes wait that each client may have only one open request. */
+  /** Whether so many commands wait that each client may have only one open request. */
   boolean isCongested() {
-    return unansweredBytes.get() > 2L * WINDOW_BYTES;
+    return unansweredBytes.get() > 2L * WINDOW_BYTES || !node.hasRoom(Shared.GROUP);
   }
 
   /** Proposes a command. The machine reports its result; a failure goes to {@code onFailure}. */

@@ -132,7 +132,8 @@ final class ProposalBatcher implements CommandSink {
     }
     while (!complete.isEmpty()
         && undecided < MAX_UNDECIDED
-        && undecidedBytes < MAX_UNDECIDED_BYTES) {
+        && undecidedBytes < MAX_UNDECIDED_BYTES
+        && patience.hasRoom()) {
       Batch batch = complete.remove();
       groups.store().raiseFormat(batch.value());
       undecided++;

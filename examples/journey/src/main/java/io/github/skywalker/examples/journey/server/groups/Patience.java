@@ -60,6 +60,14 @@ public final class Patience {
     this.stay = stay;
   }
 
+  /**
+   * Whether a further value should be proposed. If not, a result follows. Commands that are held
+   * back fill the pipelines of their connections, which are then read more slowly.
+   */
+  public boolean hasRoom() {
+    return undecided.isEmpty() || node.hasRoom(id);
+  }
+
   /** Proposes a value while the stay allows it. The receiver is called once, in a later task. */
   public void propose(byte[] value, Consumer<ProposeResult> receiver) {
     Undecided added = new Undecided(receiver);

@@ -152,7 +152,8 @@ final class RoutedBatcher {
         && undecidedBytes < MAX_UNDECIDED_BYTES
         && (undecidedBytes == 0
             || waitingBytes > BATCH_BYTES
-            || waiting.size() >= RoutedProposal.MAX_PARTS)) {
+            || waiting.size() >= RoutedProposal.MAX_PARTS)
+        && patience.hasRoom()) {
       List<Waiting> batch = takeBatch();
       byte[] value = RoutedProposal.encode(Lists.transform(batch, Waiting::part));
       int bytes = value.length;

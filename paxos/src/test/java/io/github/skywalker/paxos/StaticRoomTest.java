@@ -1,0 +1,76 @@
+package io.github.skywalker.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Callers wait for room in a static group whose bound is far below their number of proposals. */
+@VirtualTime
+final class StaticRoomTest {
+  private static final int PROPOSALS = 300;
+
+  private final Multiset<Status> results = EnumMultiset.create(Status.class);
+
+  @TempDir Path directory;
+
+  private TestCluster start() throws IOException {
+    TestCluster cluster = new TestCluster(directory, 3, 3);
+    cluster.groupOptions = group -> group.maxPendingProposals(20);
+    return cluster.startFounders();
+  }
+
+  private void load(Node node, int count) {
+    int left = count;
+    for (; left > 0 && node.hasRoom(0); left--) {
+      node.propose(0, new byte[1], result -> results.add(result.status()));
+    }
+    int rest = left;
+    if (rest > 0) {
+      var unused = node.awaitRoom(0).thenRun(() -> load(node, rest));
+    }
+  }
+
+  @Test
+  void callersThatWaitForRoomGetNoRefusal() throws IOException {
+    try (TestCluster cluster = start()) {
+      Node master = cluster.node(cluster.master());
+      load(master, PROPOSALS);
+      load(master, PROPOSALS);
+
+      Wait.seconds(30).until(results::size, size -> size == 2 * PROPOSALS);
+      assertEquals(Set.of(Status.OK), results.elementSet());
+    }
+  }
+
+  @Test
+  void aCloseEndsTheWaitForRoom() throws IOException {
+    try (TestCluster cluster = start()) {
+      int id = cluster.master();
+      Node master = cluster.node(id);
+      cluster.stop(id % 3 + 1);
+      cluster.stop((id + 1) % 3 + 1);
+      while (master.hasRoom(0)) {
+        master.propose(0, new byte[1], result -> {});
+      }
+      CompletableFuture<Void> room = master.awaitRoom(0);
+      assertFalse(room.isDone());
+
+      cluster.stop(id);
+
+      Wait.seconds(30).until(room::isDone, isDone -> isDone);
+      assertTrue(master.hasRoom(0) && master.awaitRoom(7).isDone());
+    }
+  }
+}
