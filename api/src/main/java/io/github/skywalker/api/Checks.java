@@ -1,6 +1,7 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Checks arguments. Each method throws an {@link IllegalArgumentException} that names the argument,
@@ -58,6 +59,13 @@ final class Checks {
   static void that(boolean holds, String sentence) {
     if (!holds) {
       throw new IllegalArgumentException(sentence);
+    }
+  }
+
+  /** For checks that run for each group, whose sentences are expensive to build. */
+  static void that(boolean holds, Supplier<String> sentence) {
+    if (!holds) {
+      throw new IllegalArgumentException(sentence.get());
     }
   }
 }

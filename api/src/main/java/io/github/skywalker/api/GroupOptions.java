@@ -430,9 +430,10 @@ public final class GroupOptions {
     public Builder membership(Membership founding) {
       Checks.that(
           founding.version() == 0 && !founding.members().isEmpty(),
-          "GroupOptions.membership must be the founding membership, with version 0 and at least"
-              + " one member; got "
-              + founding);
+          () ->
+              "GroupOptions.membership must be the founding membership, with version 0 and at least"
+                  + " one member; got "
+                  + founding);
       this.membership = Optional.of(founding);
       return this;
     }

@@ -39,7 +39,7 @@ public record Membership(long version, SortedSet<Member> members) {
       Member other = byId.put(member.nodeId(), member);
       Checks.that(
           other == null || other.equals(member),
-          "Two members of a membership have the same node id: " + other + " and " + member);
+          () -> "Two members of a membership have the same node id: " + other + " and " + member);
     }
     members = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(byId.values()));
   }
@@ -56,7 +56,7 @@ public record Membership(long version, SortedSet<Member> members) {
     TreeSet<Member> sorted = new TreeSet<>(members);
     Checks.that(
         sorted.size() == members.size(),
-        "Two members of a membership have the same node id: " + members);
+        () -> "Two members of a membership have the same node id: " + members);
     return new Membership(0, sorted);
   }
 

@@ -118,13 +118,14 @@ final class NodeOptionsCheck {
             listed ->
                 Checks.that(
                     listed.equals(node),
-                    "NodeOptions.self is "
-                        + node
-                        + ", but the founding membership of group "
-                        + group.id()
-                        + " lists "
-                        + listed
-                        + "; they must be equal"));
+                    () ->
+                        "NodeOptions.self is "
+                            + node
+                            + ", but the founding membership of group "
+                            + group.id()
+                            + " lists "
+                            + listed
+                            + "; they must be equal"));
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES,
         "NodeOptions.maxFrameBytes must be at least "

@@ -59,6 +59,7 @@ final class StateMachines {
   /** The machines that need the time of the group. */
   private final List<StateMachine> timed;
 
+  private final boolean storeOwnState;
   private final RequestTable requests;
   private final SessionTable sessions;
   private final ExecutedVersions versions;
@@ -133,6 +134,7 @@ final class StateMachines {
       boolean unused = Thread.interrupted();
     }
     this.heldUpTo = Collections.max(executedUpTo.values());
+    this.storeOwnState = machines.stream().anyMatch(StateMachine::storesOwnState);
     this.timed = this.machines.values().stream().filter(StateMachine::usesTime).toList();
   }
 
@@ -159,7 +161,7 @@ final class StateMachines {
 
   /** Returns whether any machine stores its own state. */
   boolean storeOwnState() {
-    return machines.values().stream().anyMatch(StateMachine::storesOwnState);
+    return storeOwnState;
   }
 
   /** Whether these machines can take the place of others. Calls only these. Thread: any. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
@@ -52,6 +54,9 @@ public final class GroupOpener {
    * than the values once arrived, so a start would otherwise need more memory than running did.
    */
   private static final long MAX_REPLAY_HELD_BYTES = 1 << 20;
+
+  /** Groups with the same founders share one object, which stays in the processor's cache. */
+  private static final Interner<Membership> FOUNDERS = Interners.newWeakInterner();
 
   private static final Logger log = LoggerFactory.getLogger(GroupOpener.class);
 
@@ -133,7 +138,7 @@ public final class GroupOpener {
               + ", and ids of groups cannot be used again. Remove it from the options, or give the"
               + " new group another id");
     }
-    Membership founding = founding(state);
+    Membership founding = FOUNDERS.intern(founding(state));
     // Without the founding membership, the remaining values cannot be executed.
     LostRecords losses = lost == null || founding.members().isEmpty() ? null : losses(store);
     Ballot promised = state == null ? Ballot.ZERO : state.promised();

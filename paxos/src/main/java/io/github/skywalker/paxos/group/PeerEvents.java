@@ -8,6 +8,7 @@ import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Passes an event of a peer to the replicas that know this peer: as a member, as the owner of a
- * ballot, or from a message. It wakes them in slices, so that requests run in between.
+ * ballot, or from a message. It also passes on the reports in the peer's heartbeats. It steps the
+ * replicas in slices, so that requests run in between.
  *
  * <p>Thread: any.
  */
@@ -51,6 +53,8 @@ public final class PeerEvents {
 
   private record Cause(Kind kind, int peer) {}
 
+  private record Report(int group, int peer) {}
+
   private final RunLoop loop;
   private final Clock clock;
 
@@ -59,6 +63,9 @@ public final class PeerEvents {
 
   /** The events whose first slice has not run. A repetition of such an event is dropped. */
   private final Set<Cause> waiting = new LinkedHashSet<>();
+
+  /** The steps for the newest reports of the peers, in the order of their first arrival. */
+  private final Map<Report, Runnable> reports = new LinkedHashMap<>();
 
   /** The rest of the wake-ups for the present event. */
   private Iterator<Runnable> rest = Collections.emptyIterator();
@@ -99,10 +106,25 @@ public final class PeerEvents {
     add(new Cause(Kind.GONE, peer));
   }
 
+  /**
+   * A heartbeat has reported the progress of a peer in some groups. After a restart, these are all
+   * groups, and each step may ask for values. The requests of a slice share their frames, and the
+   * answers share syncs. A report that still waits is replaced by the next one.
+   *
+   * @param steps passes each report to its replica, by the id of the group
+   */
+  public void reported(int peer, Map<Integer, Runnable> steps) {
+    begin(() -> steps.forEach((group, step) -> reports.put(new Report(group, peer), step)));
+  }
+
   private void add(Cause cause) {
+    begin(() -> waiting.add(cause));
+  }
+
+  private void begin(Runnable addition) {
     List<Runnable> slice;
     synchronized (this) {
-      waiting.add(cause);
+      addition.run();
       slice = isPaused ? List.of() : nextSlice();
     }
     slice.forEach(Runnable::run);
@@ -126,6 +148,11 @@ public final class PeerEvents {
         waiting.remove(next);
         rest = Iterators.transform(concernedBy(next.peer), replica -> () -> wake(replica, next));
       }
+    }
+    for (Iterator<Runnable> steps = reports.values().iterator();
+        slice.size() < SLICE && steps.hasNext(); ) {
+      slice.add(steps.next());
+      steps.remove();
     }
     isPaused = slice.size() == SLICE;
     if (isPaused) {

@@ -30,6 +30,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
@@ -378,6 +379,7 @@ final class HeartbeatLoop {
       events.givenGrantChanged(from);
     }
     encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
+    Map<Integer, Runnable> steps = new LinkedHashMap<>();
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
       Group group = groups.get(mark.group());
       if (group == null) {
@@ -393,14 +395,19 @@ final class HeartbeatLoop {
       if (group.newMachines().isAnyNew()) {
         withNewMachines.add(group.id());
       }
-      if (group.view().isNews(from, fromBoot, mark)) {
-        Event event =
-            new Event.PeerChosen(
-                from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
-        loops
-            .mailboxOf(group.id())
-            .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
-      }
+      steps.put(mark.group(), () -> stepIfNews(group, from, fromBoot, mark));
+    }
+    events.reported(from, steps);
+  }
+
+  private void stepIfNews(Group group, int from, int fromBoot, Heartbeats.GroupProgress mark) {
+    if (group.view().isNews(from, fromBoot, mark)) {
+      Event event =
+          new Event.PeerChosen(
+              from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
+      loops
+          .mailboxOf(mark.group())
+          .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
     }
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.peers;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -16,14 +17,21 @@ public record MemberRoles(List<Integer> full, List<Integer> witnesses) {
 
   /** Divides a membership. */
   public static MemberRoles of(Membership membership, IntPredicate isWitness) {
-    return of(membership.members().stream().map(Member::nodeId).toList(), isWitness);
+    List<Integer> ids = new ArrayList<>(membership.members().size());
+    for (Member member : membership.members()) {
+      ids.add(member.nodeId());
+    }
+    return of(ids, isWitness);
   }
 
   /** Divides the members with these ids. */
   public static MemberRoles of(List<Integer> members, IntPredicate isWitness) {
-    return new MemberRoles(
-        members.stream().filter(node -> !isWitness.test(node)).toList(),
-        members.stream().filter(isWitness::test).toList());
+    List<Integer> full = new ArrayList<>(members.size());
+    List<Integer> witnesses = new ArrayList<>(0);
+    for (Integer node : members) {
+      (isWitness.test(node) ? witnesses : full).add(node);
+    }
+    return new MemberRoles(List.copyOf(full), List.copyOf(witnesses));
   }
 
   public boolean hasWitness() {

@@ -11,6 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +69,31 @@ final class PeerEventsTest {
 
     events.givenGrantChanged(PeerEvents.ALL_PEERS);
     assertEquals(List.of(2, 1, 2, 0), all.stream().map(each -> each.wakeUps).toList());
+  }
+
+  @Test
+  void theReportsOfAHeartbeatPassInSlicesAndOnlyTheNewestOneWaits() {
+    PeerEvents events = events();
+    Map<Integer, List<Integer>> heard = new TreeMap<>();
+    for (int beat : List.of(1, 2)) {
+      Map<Integer, Runnable> steps = new TreeMap<>();
+      for (int group = 0; group < 1_000; group++) {
+        List<Integer> beats = heard.computeIfAbsent(group, none -> new ArrayList<>());
+        steps.put(
+            group,
+            () -> {
+              beats.add(beat);
+              wokenAt.add(VirtualBed.current().clock().nanos());
+            });
+      }
+      events.reported(2, steps);
+    }
+    VirtualBed.pass(Duration.ofSeconds(1));
+
+    heard.forEach(
+        (group, beats) ->
+            assertEquals(group < PeerEvents.SLICE ? List.of(1, 2) : List.of(2), beats));
+    assertEquals(9, Set.copyOf(wokenAt).size());
   }
 
   @Test

@@ -87,9 +87,9 @@ public final class GroupCheckpoints {
   private record CheckpointSize(
       long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
 
-  private GroupCheckpoints(Disk disk, Path directory, int group) {
+  private GroupCheckpoints(Disk disk, Path dataDirectory, int group) {
     this.disk = disk;
-    this.directory = directory;
+    this.directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
     this.group = group;
     this.suspect = new SuspectState(this, disk, directory);
     this.skipped = new CheckedFile(disk, directory, "skipped");
@@ -102,8 +102,8 @@ public final class GroupCheckpoints {
    * @param dataDirectory the data directory of the node
    */
   public static GroupCheckpoints open(Disk disk, Path dataDirectory, int group) throws IOException {
-    GroupCheckpoints opened = find(disk, dataDirectory, group);
-    if (disk.exists(opened.directory)) {
+    GroupCheckpoints opened = new GroupCheckpoints(disk, dataDirectory, group);
+    if (opened.list()) {
       opened.deleteIncomplete();
     }
     return opened;
@@ -111,33 +111,34 @@ public final class GroupCheckpoints {
 
   /** Opens the checkpoints of a group for reading only, and changes nothing on disk. */
   public static GroupCheckpoints openReadOnly(Path dataDirectory, int group) throws IOException {
-    return find(new ReadOnlyDisk(), dataDirectory, group);
+    GroupCheckpoints opened = new GroupCheckpoints(new ReadOnlyDisk(), dataDirectory, group);
+    var unused = opened.list();
+    return opened;
   }
 
-  private static GroupCheckpoints find(Disk disk, Path dataDirectory, int group)
-      throws IOException {
-    Path directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
-    GroupCheckpoints found = new GroupCheckpoints(disk, directory, group);
-    if (disk.exists(directory)) {
-      for (String name : disk.list(directory)) {
-        found.skipped.listed(name);
-        found.differentStates.listed(name);
-        found.isDamaged |= name.equals(DAMAGED);
-        if (name.equals(SuspectState.DIRECTORY)) {
-          found.suspect.setExists(true);
-        }
-        long sealed = instanceOf(SEALED, name);
-        if (sealed > 0) {
-          found.instances.add(sealed);
-        }
-        long replaced = instanceOf(REPLACED, name);
-        if (replaced > 0 && !disk.exists(directory.resolve(SEALED + replaced))) {
-          found.instances.add(replaced);
-          found.displaced = replaced;
-        }
+  /** Reads the names in the directory of the group. Returns whether it exists. */
+  private boolean list() throws IOException {
+    if (!disk.exists(directory)) {
+      return false;
+    }
+    for (String name : disk.list(directory)) {
+      skipped.listed(name);
+      differentStates.listed(name);
+      isDamaged |= name.equals(DAMAGED);
+      if (name.equals(SuspectState.DIRECTORY)) {
+        suspect.setExists(true);
+      }
+      long sealed = instanceOf(SEALED, name);
+      if (sealed > 0) {
+        instances.add(sealed);
+      }
+      long replaced = instanceOf(REPLACED, name);
+      if (replaced > 0 && !disk.exists(directory.resolve(SEALED + replaced))) {
+        instances.add(replaced);
+        displaced = replaced;
       }
     }
-    return found;
+    return true;
   }
 
   /** Returns the directory of a group, relative to the data directory. */
