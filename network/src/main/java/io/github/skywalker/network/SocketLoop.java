@@ -37,6 +37,9 @@ public final class SocketLoop implements RunLoop {
   /** The number of tasks after which due timers run, even if more tasks are waiting. */
   private static final int MAX_TASKS_BETWEEN_TIMERS = 64;
 
+  /** Thousands of groups can keep timers due all the time. After so long, the sockets follow. */
+  private static final long MAX_TIMER_NANOS = 10_000_000;
+
   private final Clock clock;
   private final Predicate<Guest> guests;
   private final SingleThreadEventLoop events;
@@ -141,10 +144,16 @@ public final class SocketLoop implements RunLoop {
 
   private void runDueTimers() {
     tasksSinceTimers = 0;
-    Runnable due = timers.pollDue(clock.nanos());
-    while (due != null && !events.isShuttingDown()) {
+    long began = clock.nanos();
+    while (!events.isShuttingDown()) {
+      Runnable due = timers.pollDue(began);
+      if (due == null) {
+        return;
+      }
       runSafely(due);
-      due = timers.pollDue(clock.nanos());
+      if (clock.nanos() - began > MAX_TIMER_NANOS) {
+        return; // The alarm continues after the sockets.
+      }
     }
   }
 
@@ -190,7 +199,15 @@ public final class SocketLoop implements RunLoop {
   @Override
   @NotInlined
   public Timer at(long nanos, Runnable task) {
-    TimerQueue.Entry timer = new TimerQueue.Entry(nanos, task);
+    return start(new TimerQueue.Entry(nanos, task));
+  }
+
+  @Override
+  public Timer atFirst(long nanos, Runnable task) {
+    return start(new TimerQueue.Entry(nanos, task, true));
+  }
+
+  private Timer start(TimerQueue.Entry timer) {
     if (inLoop()) {
       add(timer);
     } else {

@@ -176,4 +176,42 @@ class SocketLoopTest {
       assertTrue(polling.close(TimeUnit.SECONDS.toNanos(30)));
     }
   }
+
+  private void repeatAtOnce(AtomicBoolean isOver) {
+    if (!isOver.get()) {
+      loop.at(Clock.SYSTEM.nanos(), () -> repeatAtOnce(isOver));
+    }
+  }
+
+  @Test
+  void timersThatAreAlwaysDueDoNotHoldUpOtherWork() throws Exception {
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+    CompletableFuture<Void> other = new CompletableFuture<>();
+    loop.at(
+        Clock.SYSTEM.nanos(),
+        () -> {
+          repeatAtOnce(isOver);
+          hasBegun.complete(null);
+        });
+    hasBegun.get(30, TimeUnit.SECONDS);
+    try {
+      loop.execute(() -> other.complete(null));
+      other.get(30, TimeUnit.SECONDS);
+    } finally {
+      isOver.set(true);
+    }
+  }
+
+  @Test
+  void aFirstTimerOvertakesTheOtherDueOnes() throws Exception {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          long now = Clock.SYSTEM.nanos();
+          loop.at(now - 2, () -> first.complete("usual"));
+          loop.atFirst(now - 1, () -> first.complete("first"));
+        });
+    assertEquals("first", first.get(30, TimeUnit.SECONDS));
+  }
 }

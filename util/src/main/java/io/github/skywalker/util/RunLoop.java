@@ -14,6 +14,11 @@ public interface RunLoop extends TaskLoop {
    */
   Timer at(long nanos, Runnable task);
 
+  /** Like {@link #at}, but the task overtakes the other timers that are due. */
+  default Timer atFirst(long nanos, Runnable task) {
+    return at(nanos, task);
+  }
+
   /**
    * Runs the tasks that were added before, drops all timers, and ends the loop. Waits for the end,
    * unless it is called from a task of this loop.

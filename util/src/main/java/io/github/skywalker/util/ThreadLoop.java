@@ -18,7 +18,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
 
   private static final Logger log = LoggerFactory.getLogger(ThreadLoop.class);
 
-  /** The number of tasks after which due timers run, even if more tasks are waiting. */
+  /** The number of tasks after which due timers run, and of timers after which tasks run. */
   private static final int MAX_TASKS_BETWEEN_TIMERS = 256;
 
   private final Clock clock;
@@ -142,7 +142,15 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   @Override
   @NotInlined
   public Timer at(long nanos, Runnable task) {
-    TimerQueue.Entry timer = new TimerQueue.Entry(nanos, task);
+    return start(new TimerQueue.Entry(nanos, task));
+  }
+
+  @Override
+  public Timer atFirst(long nanos, Runnable task) {
+    return start(new TimerQueue.Entry(nanos, task, true));
+  }
+
+  private Timer start(TimerQueue.Entry timer) {
     if (inLoop()) {
       timers.add(timer);
     } else {
@@ -224,10 +232,13 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   private void runDueTasks() {
-    Runnable due = timers.pollDue(clock.nanos());
-    while (due != null && !closing) {
+    long began = clock.nanos();
+    for (int i = 0; i < MAX_TASKS_BETWEEN_TIMERS && !closing; i++) {
+      Runnable due = timers.pollDue(began);
+      if (due == null) {
+        return;
+      }
       runSafely(due);
-      due = timers.pollDue(clock.nanos());
     }
   }
 

@@ -10,13 +10,20 @@ public final class TimerQueue {
   public static final class Entry implements RunLoop.Timer, Comparable<Entry> {
     private final long nanos;
     private final Runnable task;
+    private final boolean isFirst;
     private long order;
     private volatile boolean cancelled;
 
     /** Creates a timer that is not in a queue. Thread: any. */
     public Entry(long nanos, Runnable task) {
+      this(nanos, task, false);
+    }
+
+    /** Creates a timer that overtakes the other due ones if {@code isFirst} is true. */
+    public Entry(long nanos, Runnable task, boolean isFirst) {
       this.nanos = nanos;
       this.task = task;
+      this.isFirst = isFirst;
     }
 
     /** Returns the time at which the task is due. */
@@ -37,16 +44,22 @@ public final class TimerQueue {
   }
 
   private final PriorityQueue<Entry> entries = new PriorityQueue<>();
+  private final PriorityQueue<Entry> firstEntries = new PriorityQueue<>();
   private long nextOrder;
 
   /** Adds a timer. Timers for the same time keep the order in which they were added. */
   public void add(Entry timer) {
     timer.order = nextOrder++;
-    entries.add(timer);
+    (timer.isFirst ? firstEntries : entries).add(timer);
   }
 
   /** Removes and returns the next task that is due; null if there is none. */
   public @Nullable Runnable pollDue(long now) {
+    Runnable first = pollDue(firstEntries, now);
+    return first != null ? first : pollDue(entries, now);
+  }
+
+  private static @Nullable Runnable pollDue(PriorityQueue<Entry> entries, long now) {
     for (Entry first = entries.peek(); first != null; first = entries.peek()) {
       if (first.cancelled) {
         entries.remove();
@@ -62,6 +75,8 @@ public final class TimerQueue {
 
   /** Returns the first timer; null if there is none. It may have been cancelled. */
   public @Nullable Entry first() {
-    return entries.peek();
+    Entry usual = entries.peek();
+    Entry first = firstEntries.peek();
+    return usual == null || (first != null && first.compareTo(usual) < 0) ? first : usual;
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -70,5 +71,43 @@ final class ThreadLoopTest {
       LockSupport.parkNanos(1_000_000);
       assertFalse(Thread.interrupted(), "the loop has not cleared the interrupt in time");
     }
+  }
+
+  private void repeatAtOnce(AtomicBoolean isOver) {
+    if (!isOver.get()) {
+      loop.at(Clock.SYSTEM.nanos(), () -> repeatAtOnce(isOver));
+    }
+  }
+
+  @Test
+  void timersThatAreAlwaysDueDoNotHoldUpOtherWork() throws Exception {
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+    CompletableFuture<Void> other = new CompletableFuture<>();
+    loop.at(
+        Clock.SYSTEM.nanos(),
+        () -> {
+          repeatAtOnce(isOver);
+          hasBegun.complete(null);
+        });
+    hasBegun.get(30, TimeUnit.SECONDS);
+    try {
+      loop.execute(() -> other.complete(null));
+      other.get(30, TimeUnit.SECONDS);
+    } finally {
+      isOver.set(true);
+    }
+  }
+
+  @Test
+  void aFirstTimerOvertakesTheOtherDueOnes() throws Exception {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          long now = Clock.SYSTEM.nanos();
+          loop.at(now - 2, () -> first.complete("usual"));
+          loop.atFirst(now - 1, () -> first.complete("first"));
+        });
+    assertEquals("first", first.get(30, TimeUnit.SECONDS));
   }
 }

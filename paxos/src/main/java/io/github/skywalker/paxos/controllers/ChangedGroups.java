@@ -41,8 +41,8 @@ public final class ChangedGroups {
     return new Subscription(this, name, () -> open, false, () -> "");
   }
 
-  WorkList add(Subscription subscription, IntPredicate hasWork) {
-    WorkList list = new WorkList(subscription, hasWork, observer, clock);
+  WorkList add(Subscription subscription, IntPredicate hasWork, int slice) {
+    WorkList list = new WorkList(subscription, hasWork, slice, observer, clock);
     lists.add(list);
     return list;
   }

@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 
 /** Describes the groups and the changes that one controller follows. Immutable. */
 public final class Subscription {
+  static final int SLICE = 256;
+
   final ChangedGroups changes;
   final String name;
   final Supplier<NavigableSet<Integer>> all;
@@ -50,11 +52,19 @@ public final class Subscription {
    *     passed to {@link WorkList#changed}.
    */
   public WorkList list(IntPredicate hasWork) {
-    return changes.add(this, hasWork);
+    return changes.add(this, hasWork, Integer.MAX_VALUE);
   }
 
   /** Creates a tally. Its first update reads all groups. */
   public <T> Tally<T> tally(Tally.Reader<T> read, Tally.Sums<T> sums) {
-    return new Tally<>(this, read, sums);
+    return new Tally<>(this, read, sums, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Creates a tally for a group loop, which must not be held up. Each later update reads the
+   * published groups, and a slice of those with progress or a changed fact of the node.
+   */
+  public <T> Tally<T> tallyInSlices(Tally.Reader<T> read, Tally.Sums<T> sums) {
+    return new Tally<>(this, read, sums, SLICE);
   }
 }

@@ -36,10 +36,12 @@ public final class Tally<T> {
   private final WorkList outdated;
   private final Map<Integer, T> shares = new HashMap<>();
 
-  Tally(Subscription subscription, Reader<T> read, Sums<T> sums) {
+  Tally(Subscription subscription, Reader<T> read, Sums<T> sums, int slice) {
     this.read = read;
     this.sums = sums;
-    this.outdated = subscription.list(id -> !Objects.equals(read.shareOf(id), shares.get(id)));
+    this.outdated =
+        subscription.changes.add(
+            subscription, id -> !Objects.equals(read.shareOf(id), shares.get(id)), slice);
   }
 
   /** See {@link WorkList#changed}. Thread: any. */
@@ -50,6 +52,11 @@ public final class Tally<T> {
   /** Brings the sums up to date. Returns the groups whose shares are moving. */
   public SortedSet<Integer> update() {
     return outdated.nextRound(this::renew);
+  }
+
+  /** Returns whether the last update has left changed groups to the next ones. */
+  public boolean isBehind() {
+    return outdated.hasBacklog();
   }
 
   /** Returns the share of a group at the last update; null if it had none. */

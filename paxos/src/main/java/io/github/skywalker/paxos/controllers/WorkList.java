@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.controllers;
 
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +40,12 @@ public final class WorkList {
   private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
   private final SortedSet<Integer> listed = new TreeSet<>();
 
+  /** The most groups that enter in one round for their progress, or for a fact of the node. */
+  private final int slice;
+
+  /** The groups that wait for a later slice, in the order of their changes. */
+  private final Set<Integer> backlog = new LinkedHashSet<>();
+
   /** The findings of the audit that no publication has followed, with their deadlines. */
   private final Map<Integer, Long> unexplained = new HashMap<>();
 
@@ -54,8 +61,10 @@ public final class WorkList {
   WorkList(
       Subscription subscription,
       IntPredicate hasWork,
+      int slice,
       ChangedGroups.Observer observer,
       LongSupplier clock) {
+    this.slice = slice;
     this.subscription = subscription;
     this.hasWork = hasWork;
     this.observer = observer;
@@ -115,12 +124,17 @@ public final class WorkList {
   private void takeChanges() {
     Object present = subscription.facts.get();
     if (!Objects.equals(present, facts)) {
+      (facts == null ? listed : backlog).addAll(subscription.all.get());
       facts = present;
-      listed.addAll(subscription.all.get());
       unexplained.clear();
     }
     if (subscription.followsProgress) {
-      progressRead = subscription.changes.progress.readAfter(progressRead, this::take);
+      progressRead = subscription.changes.progress.readAfter(progressRead, this::takeLater);
+    }
+    Iterator<Integer> waiting = backlog.iterator();
+    for (int left = slice; left > 0 && waiting.hasNext(); left--) {
+      listed.add(waiting.next());
+      waiting.remove();
     }
     if (changed.isEmpty()) {
       return; // The iterator would pass over the whole table, which never shrinks.
@@ -137,11 +151,25 @@ public final class WorkList {
     unexplained.remove(group);
   }
 
+  private void takeLater(Integer group) {
+    backlog.add(group);
+    unexplained.remove(group);
+  }
+
+  /** Returns whether changed groups wait for a later round. */
+  synchronized boolean hasBacklog() {
+    return !backlog.isEmpty();
+  }
+
   private void audit() {
     long now = clock.getAsLong();
     Integer next = subscription.all.get().higher(audited);
     audited = next == null ? -1 : next;
-    if (next != null && !listed.contains(next) && hasWork.test(next) && !changed.contains(next)) {
+    if (next != null
+        && !listed.contains(next)
+        && !backlog.contains(next)
+        && hasWork.test(next)
+        && !changed.contains(next)) {
       listed.add(next);
       unexplained.putIfAbsent(
           next, subscription.followsProgress ? now + PROGRESS_DELAY_NANOS : now);

@@ -28,6 +28,14 @@ public interface Deliveries {
   }
 
   /**
+   * Whether a running node has not opened the group, and so drops its messages. An {@link
+   * Event.PeerChosen} follows when it has.
+   */
+  default boolean isUnopenedAt(int node) {
+    return false;
+  }
+
+  /**
    * Whether the answer to a {@link Message.Learn} that was sent before a time waits behind data
    * that keeps arriving, or a checkpoint is arriving in its place.
    */

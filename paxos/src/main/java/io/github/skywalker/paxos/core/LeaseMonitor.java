@@ -18,6 +18,9 @@ final class LeaseMonitor {
   /** The members whose confirmations were last checked. */
   private int[] members = {};
 
+  /** Whether the requests pause. A node that starts can need a minute to open all its groups. */
+  private boolean awaitsOpening;
+
   /** When the ballot ends if it has no live lease until then. */
   private long checkAt = Grants.NEVER;
 
@@ -37,6 +40,7 @@ final class LeaseMonitor {
   void end() {
     checkAt = Grants.NEVER;
     withoutSince = Grants.NEVER;
+    awaitsOpening = false;
     asking.stop();
   }
 
@@ -63,13 +67,24 @@ final class LeaseMonitor {
   /** Repeats the requests as long as a confirmation is missing. */
   void askAgainIfLacking(Voters voters, long now) {
     members = voters.nodes();
+    awaitsOpening = false;
     for (int node : voters.nodes()) {
       if (lease.lacksConfirmation(node)) {
-        asking.ensure(now);
-        return;
+        if (!out.deliveries().isUnopenedAt(node)) {
+          asking.ensure(now);
+          return;
+        }
+        awaitsOpening = true;
       }
     }
     asking.stop();
+  }
+
+  /** A heartbeat has named the group. Continues the requests that have waited for its opening. */
+  void reported(Ballot ballot, Voters voters, long now) {
+    if (awaitsOpening) {
+      confirm(ballot, voters, now);
+    }
   }
 
   /**

@@ -395,6 +395,11 @@ final class Proposer {
     leaseMonitor.confirm(ballot, voters, now);
   }
 
+  /** See {@link LeaseMonitor#reported}. */
+  void peerReported(long now) {
+    leaseMonitor.reported(ballot, voters, now);
+  }
+
   /** Proposes as many values as the window allows; at the end of each step. */
   @NotInlined
   void pump(long now) {

@@ -613,6 +613,7 @@ public final class Replica {
           }
           failover.told(event.node(), event.boot(), event.fastFailover());
           learner.votes(event.node(), event.participation() == Participation.VOTES);
+          proposer.peerReported(now);
           if (event.participation() == Participation.ENDED) {
             disagreement.ended(event.node());
             dispatcher.ended(event.node(), event.boot(), event.chosenUpTo(), now);

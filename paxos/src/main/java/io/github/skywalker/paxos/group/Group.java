@@ -187,7 +187,7 @@ public final class Group {
     this.watch = new ApplicationWatch(parts, copies, transfers);
     this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, copies, watch);
     CheckpointScheduler checkpoints = parts.checkpoints();
-    replica.setDeliveries(new GroupDeliveries(services, checkpointing));
+    replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
@@ -11,11 +12,16 @@ import org.jspecify.annotations.Nullable;
  * The progress of the messages of one group, from the measurements of its node. Thread: group loop.
  */
 final class GroupDeliveries implements Deliveries {
+  private final GroupOptions options;
+  private final PeerCopies copies;
   private final Flow flow;
   private final RoundTrips roundTrips;
   private final @Nullable GroupCheckpointing checkpointing;
 
-  GroupDeliveries(NodeServices services, @Nullable GroupCheckpointing checkpointing) {
+  GroupDeliveries(
+      GroupOptions options, NodeServices services, @Nullable GroupCheckpointing checkpointing) {
+    this.options = options;
+    this.copies = services.peers().copies();
     this.flow = services.peers().network().flow();
     this.roundTrips = services.peers().roundTrips();
     this.checkpointing = checkpointing;
@@ -34,6 +40,12 @@ final class GroupDeliveries implements Deliveries {
   @Override
   public boolean isQueued(int node, long sentNanos) {
     return flow.isQueued(node, Network.Lane.PROMPT, sentNanos);
+  }
+
+  /** Only with fast failover is the first report of each process news to the replica. */
+  @Override
+  public boolean isUnopenedAt(int node) {
+    return options.fastFailover() && copies.lacks(node, options.id());
   }
 
   @Override

@@ -96,7 +96,8 @@ public final class ManagedNode {
     Couriers couriers = new Couriers(resources, view, access, holds, betweenGroups);
     Outages outages = new Outages(view, options);
     TypeVersions typeVersions = new TypeVersions(view, peers);
-    Planner planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
+    Planner planner =
+        new Planner(options, clock, view, machine, outages, typeVersions, tasks, access);
     PreferenceWatch preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
     ReplicaRemoval removal = new ReplicaRemoval(resources, groups);
     OpenFailures openFailures =

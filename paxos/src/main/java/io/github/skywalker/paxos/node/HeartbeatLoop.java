@@ -197,7 +197,7 @@ final class HeartbeatLoop {
 
   private void beatLater() {
     long next = clock.nanos() + periodNanos;
-    loop.at(
+    loop.atFirst(
         next,
         () -> {
           heartbeats.timerFired(clock.nanos() - next);

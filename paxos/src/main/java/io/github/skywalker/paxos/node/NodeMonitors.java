@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.node;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.feed.BacklogBudget;
+import io.github.skywalker.paxos.controllers.Breaks;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
@@ -24,6 +25,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeCheck;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +33,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -61,6 +64,10 @@ public final class NodeMonitors {
   public final HealthCheck health;
   public final ReadySignal ready;
   public final StatisticsReader statistics;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Breaks breaks;
+  private final AtomicBoolean isExamining = new AtomicBoolean();
   private final CertificateCheck certificate;
   private final TimeCheck time;
   private final WarningLog warningLog;
@@ -87,8 +94,10 @@ public final class NodeMonitors {
 
     NodeResources resources = services.resources();
     int self = resources.nodeId();
-    Clock clock = resources.clock();
+    this.clock = resources.clock();
     Loops loops = resources.loops();
+    this.loop = loops.ofMonitors();
+    this.breaks = new Breaks(clock);
     this.log = resources.storage().log();
     this.backlogs = services.limits().backlogs();
     this.groups = groups;
@@ -135,7 +144,7 @@ public final class NodeMonitors {
             this::warnings,
             peers.network);
     this.warningLog = new WarningLog(replicas::warnings, clock);
-    this.ready = new ReadySignal(health, loops.ofHeartbeats(), clock, loops.callbacks());
+    this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
     this.service = new ServiceMonitor(health::findings, clock);
     long settledAt = clock.nanos() + SETTLING_NANOS;
     boolean isStatic = resources.options().managed().isEmpty();
@@ -229,13 +238,27 @@ public final class NodeMonitors {
   /** Called after each heartbeat. Thread: heartbeat loop. */
   void check() {
     links.check();
-    service.check();
-    warningLog.check();
     time.check();
     certificate.check();
+    if (isExamining.compareAndSet(false, true)) {
+      loop.execute(this::examineGroups);
+    }
+  }
+
+  /** On the heartbeat loop, this would delay the grants, and so cause further outages. */
+  private void examineGroups() {
+    isExamining.set(false);
+    if (!breaks.isOver()) {
+      return;
+    }
+    long began = clock.nanos();
+    service.check();
+    warningLog.check();
+    time.checkGroups();
     if (isSizeKnown.getAsBoolean()) {
       size.check(this::countMembers);
     }
+    breaks.after(began);
   }
 
   private long countMembers() {

@@ -82,6 +82,7 @@ public final class Loops implements AutoCloseable {
   private final List<RunLoop> background = new ArrayList<>();
   private final RunLoop network;
   private final RunLoop writer;
+  private final RunLoop monitor;
   private final GroupLanes checkpoints;
   private final GroupLanes digests;
   private final Lanes.Surroundings surroundings;
@@ -107,6 +108,7 @@ public final class Loops implements AutoCloseable {
       background.add(world.loop(name + "-background-" + i));
     }
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
+    this.monitor = world.loop(name + "-monitor");
     if (shared) {
       groups.add(network);
     } else {
@@ -217,6 +219,11 @@ public final class Loops implements AutoCloseable {
    */
   public RunLoop ofHeartbeats() {
     return groups.get(0);
+  }
+
+  /** Returns the loop that examines the health of groups, which takes long after an outage. */
+  public RunLoop ofMonitors() {
+    return monitor;
   }
 
   /** Returns the mailbox for heartbeats and grants. */
@@ -356,6 +363,7 @@ public final class Loops implements AutoCloseable {
   public CompletableFuture<Void> answered() {
     List<CompletableFuture<Void>> first = new ArrayList<>();
     apply.forEach(lanes -> first.add(lanes.idle()));
+    first.add(passed(List.of(monitor)));
     if (managed != null) {
       first.add(managed.catalog.idle());
       first.add(passed(List.of(managed.management)));
@@ -386,6 +394,7 @@ public final class Loops implements AutoCloseable {
     }
     apply.forEach(lanes -> all.addAll(lanes.loops()));
     all.add(writer);
+    all.add(monitor);
     all.addAll(checkpoints.all.loops());
     all.addAll(digests.all.loops());
     queries().ifPresent(lanes -> all.addAll(lanes.loops()));

@@ -86,6 +86,10 @@ public final class TimeCheck {
       log.warn("Node {}: the time of groups follows the clock again.", self);
     }
     hasJumped = jump.isPresent();
+  }
+
+  /** Logs the groups that are ahead, unless it has checked them lately. Thread: monitor loop. */
+  public void checkGroups() {
     long now = clock.nanos();
     if (now - nextCheck >= 0) {
       nextCheck = now + PERIOD_NANOS;

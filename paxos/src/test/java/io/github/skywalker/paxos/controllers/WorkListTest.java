@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class WorkListTest {
@@ -87,6 +88,30 @@ final class WorkListTest {
     now += TimeUnit.SECONDS.toNanos(10);
     following.nextRound();
     assertEquals(List.of(3), missed);
+  }
+
+  @Test
+  void aTallyInSlicesReadsPublishedGroupsAtOnceAndTheOthersInTurn() {
+    int groups = 3 * Subscription.SLICE;
+    IntStream.range(0, groups).forEach(group -> changes.setOpen(group, true));
+    int[] sum = {0};
+    Tally<Integer> tally =
+        changes
+            .subscribe("sum")
+            .dependingOn(() -> facts)
+            .tallyInSlices(group -> facts.length(), (group, share, sign) -> sum[0] += sign * share);
+    tally.update();
+    facts = "1";
+    changes.publish(groups - 1);
+
+    List<Integer> sums = new ArrayList<>();
+    do {
+      tally.update();
+      sums.add(sum[0]);
+    } while (tally.isBehind());
+
+    assertEquals(List.of(Subscription.SLICE + 1, 2 * Subscription.SLICE + 1, groups), sums);
+    assertEquals(List.of(), missed);
   }
 
   @Test

@@ -84,6 +84,9 @@ public final class GroupCheckpoints {
 
   private volatile boolean isDamaged;
 
+  /** False if the file {@link #LOADING} was not listed, and not written since. */
+  private volatile boolean mayBeLoading;
+
   private record CheckpointSize(
       long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
 
@@ -125,6 +128,7 @@ public final class GroupCheckpoints {
       skipped.listed(name);
       differentStates.listed(name);
       isDamaged |= name.equals(DAMAGED);
+      mayBeLoading |= name.equals(LOADING);
       if (name.equals(SuspectState.DIRECTORY)) {
         suspect.setExists(true);
       }
@@ -715,6 +719,7 @@ public final class GroupCheckpoints {
    */
   public void noteLoading(long instance) throws IOException {
     synchronized (loadingLock) {
+      mayBeLoading = true;
       DurableFiles.createDirectories(disk, directory);
       DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
     }
@@ -740,7 +745,7 @@ public final class GroupCheckpoints {
 
   /** Returns whether machines began to load a checkpoint, and did not finish. */
   public boolean isLoading() throws IOException {
-    return disk.exists(directory.resolve(LOADING));
+    return mayBeLoading && disk.exists(directory.resolve(LOADING));
   }
 
   /**

@@ -109,7 +109,7 @@ public final class VolumeKeeper {
             .changes()
             .subscribe("volume")
             .withProgress()
-            .tally(
+            .tallyInSlices(
                 id -> usage(id, Detail.SUMS),
                 new Tally.Sums<>() {
                   @Override
@@ -153,12 +153,14 @@ public final class VolumeKeeper {
 
   /** Called periodically. A node with enough space visits only the groups that have changed. */
   void check(boolean logLacksSpace) {
+    boolean wasBehind = tally.isBehind();
     tally.update();
     Set<Integer> toClean = store.groupsToClean();
     boolean isActive =
         store.isDiskNearlyFull()
             || logLacksSpace
             || isFull
+            || wasBehind
             || !toClean.isEmpty()
             || transfers.arrivingBytes() > 0
             || store.newestBatch() != settledAtBatch;

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs that groups have no master, with the reasons: one line for all groups. Short outages, such
- * as an election, are not logged. Later warnings follow after growing pauses. Thread: heartbeat
- * loop.
+ * as an election, are not logged. Later warnings follow after growing pauses. Thread: monitor loop.
  */
 public final class ServiceMonitor {
 

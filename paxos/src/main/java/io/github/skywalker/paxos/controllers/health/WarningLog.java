@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each warning of {@link Health} once, when it has lasted for some seconds. Shorter ones are
- * normal while a program opens a group on one node after the other. Thread: heartbeat loop.
+ * normal while a program opens a group on one node after the other. Thread: monitor loop.
  */
 public final class WarningLog {
 

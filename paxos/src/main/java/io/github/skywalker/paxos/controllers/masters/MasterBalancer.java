@@ -192,14 +192,14 @@ public final class MasterBalancer {
                         links,
                         tallied.isCurrent(),
                         peerContacts.get()))
-            .tally(this::managedEntry, managed);
+            .tallyInSlices(this::managedEntry, managed);
     this.unmanagedTally =
         resources
             .changes()
             .subscribe("static masters")
             .withProgress()
             .dependingOn(() -> links)
-            .tally(this::staticEntry, unmanaged);
+            .tallyInSlices(this::staticEntry, unmanaged);
     this.pausedUntil = clock.nanos() + steadyNanos;
   }
 
@@ -257,6 +257,7 @@ public final class MasterBalancer {
       pausedUntil = now;
     }
     isDue |= others.keySet().stream().anyMatch(this::hasNewReport);
+    isDue |= managedTally.isBehind() || unmanagedTally.isBehind();
     if (isDue) {
       reportManaged(now);
       if (moving.isEmpty() && now - pausedUntil >= 0) {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.moves;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.Breaks;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
@@ -16,6 +17,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class Planner {
   private final MoveTimeouts timeouts;
   private final Pins pins;
   private final HeldMoves held;
+  private final Breaks breaks;
   private final int maxMovesPerNode;
   private final long pauseNanos;
 
@@ -72,6 +75,7 @@ public final class Planner {
 
   public Planner(
       NodeOptions options,
+      Clock clock,
       ClusterView view,
       CatalogMachine machine,
       Outages outages,
@@ -79,6 +83,7 @@ public final class Planner {
       Tasks tasks,
       CatalogAccess catalog) {
     this.view = view;
+    this.breaks = new Breaks(clock);
     this.machine = machine;
     this.outages = outages;
     this.versions = versions;
@@ -118,6 +123,7 @@ public final class Planner {
             && !timeouts.isDue(now);
     if ((hasOnlyCreations && changes == settledChanges && machine.isSealed())
         || tasks.isBusy(Tasks.PLAN)
+        || (isIncomplete && !breaks.isOver())
         || (settledChanges >= 0 && now - checkedAt < pauseNanos)) {
       return;
     }
@@ -132,6 +138,7 @@ public final class Planner {
       plannedAt = now;
       settledReports = machine.reports();
       plan = plan(sites, now);
+      breaks.after(now);
       settledSites = plan.getSerializedSize() == 0 ? sites : List.of();
     }
     if (plan.getSerializedSize() > 0 || !machine.isSealed()) {
