@@ -93,6 +93,12 @@ final class Handshake {
 
   /** Returns the reason to refuse a connecting node; null if there is none. */
   @Nullable String flawOfIntroduction(Hello hello) {
+    if (self.member().equals(member(hello)) && hello.getExpectedNode() != self.nodeId()) {
+      return "the connection is for node "
+          + hello.getExpectedNode()
+          + ", which had this address, but this is node "
+          + self.nodeId();
+    }
     String flaw = flaw(hello);
     if (flaw == null) {
       admission.called(identity(hello).member(), hello.getExpectedNode());

@@ -67,6 +67,14 @@ class IdentityTest {
     }
   }
 
+  @Test
+  void aNodeThatCallsItsPredecessorAtItsOwnAddressNamesThatCause() throws IOException {
+    try (TestNode node = TestNode.start(1)) {
+      node.network.know(new Member(2, node.self.host(), node.self.port()));
+      node.awaitRefused("for node 2, which had this address");
+    }
+  }
+
   @ParameterizedTest(name = "{1}")
   @MethodSource("invalidIntroductions")
   void anInvalidAnswerClosesTheConnection(Hello.Builder hello, String reason) throws IOException {

@@ -15,9 +15,12 @@ import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -148,6 +151,38 @@ final class RolloutTest {
     assertTrue(witness.membership(group).contains(cluster.id(2)));
   }
 
+  /** The catalog takes the third node for one that leaves, until its report arrives. */
+  @Test
+  void afterAllHaveClosedAtOnceNoGroupShrinksAfterAMemberHasBecomeReady() throws IOException {
+    cluster.managedOptions = managed -> managed.ephemeral(true);
+    List<HookedWorld> worlds = new ArrayList<>(Stream.generate(HookedWorld::new).limit(3).toList());
+    IntStream.range(0, 3).forEach(place -> cluster.worlds.put(place, worlds.get(place)));
+    cluster.startFirst(3);
+    int group = createGroup("g", 3);
+    worlds.forEach(world -> world.drops = (Envelope message) -> message.getGroup() == group);
+    var unused = TestBed.current().inside(cluster.node(2)).closeAsync();
+    cluster.awaitLayout(0, layout -> layout.group("g").orElseThrow().move().isPresent());
+    unused = TestBed.current().inside(cluster.node(1)).closeAsync();
+    unused = TestBed.current().inside(cluster.node(0)).closeAsync();
+    IntStream.range(0, 3).forEach(cluster::stop);
+    worlds.clear();
+    for (int place = 0; place < 3; place++) {
+      worlds.add(new HookedWorld());
+      worlds.get(place).drops = Envelope::hasRequests;
+      cluster.worlds.put(place, worlds.get(place));
+    }
+
+    List<Node> nodes = List.of(cluster.start(0), cluster.start(1), cluster.start(2));
+
+    Wait.seconds(60).until(() -> nodes.stream().anyMatch(node -> node.health().isReady()));
+    Node first = nodes.stream().filter(node -> node.health().isReady()).findFirst().orElseThrow();
+    int members = first.membership(group).members().size();
+    Wait.seconds(5).throughout(() -> first.membership(group).members().size() >= members);
+    worlds.forEach(world -> world.drops = message -> false);
+    nodes.forEach(node -> node.ready().join());
+    assertEquals(3, first.membership(group).members().size());
+  }
+
   @Test
   void aFounderThatFallsSilentBeforeItsFirstCommandIsReplacedSoon() throws IOException {
     cluster.managedOptions = managed -> managed.ephemeral(true);
@@ -260,7 +295,8 @@ final class RolloutTest {
     cluster.start(3).ready().join();
     int leaving = cluster.id(0);
     cluster.worlds.get(3).losesTo = node -> node != leaving;
-    Wait.seconds(10).until(() -> cluster.node(1).health().warnings().toString().contains("link"));
+    // Only this node is sure to hear that the fourth one follows the catalog.
+    Wait.seconds(10).until(() -> cluster.node(0).health().warnings().toString().contains("link"));
     Wait.seconds(10).until(() -> cluster.node(0).isMaster(Catalog.GROUP));
     cluster.worlds.get(3).losesTo = node -> false;
 

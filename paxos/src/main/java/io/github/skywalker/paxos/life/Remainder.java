@@ -42,7 +42,8 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
   public enum Reason {
     NO_MAJORITY("no majority of the members would vote", "Start or repair the other members"),
     DISPUTE(
-        "the states differ, and each may be the only right one",
+        "the states differ, or a replica that has waited at a command is silent, and each state may"
+            + " be the only right one",
         "Name the replica whose state is right"),
     WAIT(
         "a replica that waits at a command may have the only right state",

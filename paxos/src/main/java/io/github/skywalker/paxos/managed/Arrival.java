@@ -128,7 +128,9 @@ final class Arrival {
       return false;
     }
     boolean isIncomplete =
-        row.getMembersList().contains(view.self()) ? hasMissedItsEntry(row) : lacksMember(row);
+        row.getMembersList().contains(view.self())
+            ? hasMissedItsEntry(row) || isAboutToShrink(row)
+            : lacksMember(row);
     return isIncomplete && (now - waitingSince < settlingNanos || !isBroken(row));
   }
 
@@ -136,6 +138,14 @@ final class Arrival {
   private boolean hasMissedItsEntry(CatalogGroup row) {
     Group own = view.local(row.getId());
     return own != null && own.view().membership().version() < row.getVersion();
+  }
+
+  /** After a restart, the catalog may still take running members for nodes that close. */
+  private boolean isAboutToShrink(CatalogGroup row) {
+    return isEphemeral
+        && ((row.hasMove() && row.getMove().getTo() == 0)
+            || row.getMembersList().stream()
+                .anyMatch(node -> view.isUp(node) && isGone(node, row)));
   }
 
   private boolean lacksMember(CatalogGroup row) {

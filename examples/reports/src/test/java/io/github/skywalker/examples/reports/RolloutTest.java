@@ -46,10 +46,7 @@ class RolloutTest {
   @Timeout(600)
   void aStatefulSetKeepsItsJobsAndItsMapWhenEachDiskIsRenewed() throws Exception {
     // The nodes report that the address of a lost disk has a new node, also that node itself.
-    check(
-        "statefulset.yaml",
-        1,
-        warning -> warning.matches(".*(but this is|same node id as this) node.*"));
+    check("statefulset.yaml", 1, warning -> warning.contains("but this is node"));
   }
 
   private void check(String manifest, int rollouts, Predicate<String> isExpected) throws Exception {
