@@ -116,7 +116,9 @@ public final class RocksDatabase implements AutoCloseable {
     }
     requireUsable();
     try {
-      return handle.isBlank() ? null : handle.use(db -> db.reader.get(key, null, true));
+      return handle.isBlank()
+          ? null
+          : handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
     } catch (IOException error) {
       throw fail(error);
     }
