@@ -34,7 +34,9 @@ public interface Catalog {
   Duration MAX_HOLD_TIME = Duration.ofHours(1);
 
   /**
-   * Creates a group. It takes proposals at once; they wait until it has elected a master.
+   * Creates a group. It takes proposals at once; they wait until it has elected a master. Any
+   * number of calls may be made at once: they wait their turn, and complete about as fast as the
+   * new groups get masters.
    *
    * @param name the name of the group; see {@link #checkName}
    * @param type one of {@link ManagedOptions#groupTypes}
@@ -163,6 +165,26 @@ public interface Catalog {
    */
   default Layout overview() {
     return layout();
+  }
+
+  /**
+   * Returns the {@link #overview} with at least the first groups by id, and sums over all groups.
+   * Use it for a page: its cost grows only with the groups that it contains, and those that have
+   * changed since the last call.
+   *
+   * @param first the number of groups; none are added if it is not positive
+   */
+  default Layout.Excerpt excerpt(int first) {
+    return Layout.Excerpt.of(layout());
+  }
+
+  /** Returns the sorted names of the groups of a type, as this node knows them. */
+  default List<String> namesOf(String type) {
+    return layout().groups().stream()
+        .filter(each -> each.id() != GROUP && each.type().equals(type))
+        .map(Layout.Group::name)
+        .sorted()
+        .toList();
   }
 
   /** Returns the name of a group, as this node knows it; empty if it knows no such group. */

@@ -1,7 +1,9 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -50,6 +52,27 @@ public record Layout(
    *     last minutes. It follows only changes of more than a fifth.
    */
   public record RoundTrip(String zone, String otherZone, Duration time) {}
+
+  /**
+   * A layout that may lack groups, with sums over all of them. See {@link Catalog#excerpt}.
+   *
+   * @param groups the number of all groups, with the catalog
+   * @param masters for each node that leads groups, their number
+   */
+  public record Excerpt(Layout layout, int groups, Map<Integer, Integer> masters) {
+    /** Copies the map. */
+    public Excerpt {
+      masters = Map.copyOf(masters);
+    }
+
+    /** Returns the excerpt that contains all groups of a complete layout. */
+    public static Excerpt of(Layout whole) {
+      Map<Integer, Integer> masters = new HashMap<>();
+      whole.groups.forEach(group -> masters.merge(group.master, 1, Integer::sum));
+      masters.remove(0);
+      return new Excerpt(whole, whole.groups.size(), masters);
+    }
+  }
 
   /** Whether a node gets replicas. */
   public enum State {

@@ -281,9 +281,8 @@ public interface Node extends AutoCloseable {
   }
 
   /**
-   * Returns the totals of this node over all its groups, for monitoring systems. The call reads the
-   * last state of each group, which takes a few milliseconds for thousands of groups. It also works
-   * after the node was closed.
+   * Returns the totals of this node over all its groups, for monitoring systems. The call reads
+   * only the groups that have changed since the last one. It also works after the node was closed.
    */
   default NodeStatistics statistics() {
     throw new UnsupportedOperationException("This node has no statistics");

@@ -111,6 +111,33 @@ final class WorkListCostTest {
     }
   }
 
+  @Test
+  void theSumsOfAnExcerptFollowCreationsDeletionsAndElections() throws IOException {
+    try (ManagedCluster cluster = start()) {
+      Catalog catalog = cluster.catalog(0);
+      List<Runnable> changes =
+          List.of(
+              () -> {},
+              () -> create(cluster, 12),
+              () -> catalog.deleteGroup("g3").join(),
+              () -> cluster.stop(2));
+      for (Runnable change : changes) {
+        change.run();
+        VirtualBed.pass(Duration.ofSeconds(10));
+        Layout.Excerpt whole = Layout.Excerpt.of(catalog.layout());
+        Layout.Excerpt some = catalog.excerpt(4);
+        assertEquals(whole.groups(), some.groups());
+        assertEquals(whole.masters(), some.masters());
+        int shown = Math.min(whole.groups(), Math.max(4, catalog.overview().groups().size()));
+        assertEquals(whole.layout().groups().subList(0, shown), some.layout().groups());
+        assertEquals(
+            whole.layout().groups().stream().skip(1).map(Layout.Group::name).sorted().toList(),
+            catalog.namesOf(ManagedCluster.TYPE));
+      }
+      assertEquals(List.of(), missed);
+    }
+  }
+
   private ManagedCluster start() throws IOException {
     ManagedCluster cluster = new ManagedCluster(directory, 3);
     cluster.probe =
@@ -146,6 +173,8 @@ final class WorkListCostTest {
       assertTrue(node.health().isReady());
       assertEquals(0, node.statistics().groups().unavailable());
       assertEquals(3, node.control().catalog().overview().nodes().size());
+      assertEquals(3, node.control().catalog().excerpt(1).masters().size());
+      assertEquals(List.of(), node.control().catalog().namesOf("coordination"));
       for (Member other : node.control().nodes()) {
         assertTrue(node.control().report(other.nodeId(), GroupSelection.NONE).join().isReady());
       }

@@ -64,6 +64,8 @@ public final class RequestRouter<T> implements RequestSender {
   private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
   private final Map<Long, Queries<T>> queuesById = new HashMap<>();
 
+  private final CreationTurns creations = new CreationTurns();
+
   private boolean ticks;
   private long sweptAt;
 
@@ -177,13 +179,19 @@ public final class RequestRouter<T> implements RequestSender {
   }
 
   /**
-   * Asks the catalog for a group, and returns its id. The request is repeated like a query. Thread:
-   * any.
+   * Asks the catalog for a group in its {@linkplain CreationTurns turn}, and returns its id. The
+   * request is repeated like a query. Thread: any.
    */
   public CompletableFuture<Integer> createGroup(
       String name, String type, int replicas, Duration timeout) {
     CreateGroup create =
         CreateGroup.newBuilder().setName(name).setType(type).setReplicas(replicas).build();
+    CompletableFuture<Integer> id = newFuture(GroupKey.of(Catalog.GROUP));
+    creations.create(() -> send(create, timeout), id);
+    return id;
+  }
+
+  private CompletableFuture<Integer> send(CreateGroup create, Duration timeout) {
     return ask(
             GroupKey.of(Catalog.GROUP),
             GroupRequest.Kind.CREATE_GROUP,
@@ -191,7 +199,20 @@ public final class RequestRouter<T> implements RequestSender {
             create.toByteArray(),
             ReadConsistency.LINEARIZABLE,
             timeout)
-        .thenApply(id -> ByteBuffer.wrap(id).getInt());
+        .thenApply(
+            answer -> {
+              int id = ByteBuffer.wrap(answer).getInt();
+              betweenRequests(() -> leaveFormerGroup(GroupKey.of(create.getName()), id));
+              return id;
+            });
+  }
+
+  /** Lets the next proposal go to the new group of a name, and not end at the deleted one. */
+  private void leaveFormerGroup(GroupKey name, int id) {
+    Session<T> session = sessions.get(name);
+    if (session != null) {
+      session.closeIfBefore(id);
+    }
   }
 
   private CompletableFuture<byte[]> ask(

@@ -145,6 +145,13 @@ final class Session<T> {
     }
   }
 
+  /** Closes the session if no proposal waits, and its group is an earlier one than the given. */
+  void closeIfBefore(int newGroup) {
+    if (phase == Phase.OPEN && !isActive() && group < newGroup) {
+      enter(Phase.CLOSED, 0);
+    }
+  }
+
   void add(Proposal proposal, long now) {
     closeIfIdle(now);
     Proposal previous = unreported.peekLast();

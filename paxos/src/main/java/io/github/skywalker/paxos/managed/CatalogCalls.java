@@ -5,6 +5,7 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.CreationTurns;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
@@ -14,6 +15,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.GroupCreation;
 import io.github.skywalker.paxos.managed.catalog.ManualMove;
 import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
@@ -28,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of users to the catalog. Thread: any. */
@@ -42,8 +43,9 @@ final class CatalogCalls implements Catalog {
   private final Sources sources;
   private final LossSurvey losses;
   private final Joining joining;
-  private final Supplier<Layout> layout;
-  private final Supplier<Layout> overview;
+  private final NewGroups newGroups;
+  private final ManagedHealth health;
+  private final CreationTurns creations = new CreationTurns();
 
   CatalogCalls(
       NodeResources resources,
@@ -53,9 +55,9 @@ final class CatalogCalls implements Catalog {
       Sources sources,
       LossSurvey losses,
       Joining joining,
-      Supplier<Layout> layout,
-      Supplier<Layout> overview) {
-    this.overview = overview;
+      NewGroups newGroups,
+      ManagedHealth health) {
+    this.newGroups = newGroups;
     this.joining = joining;
     this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
     this.callbacks = resources.loops().callbacks();
@@ -64,7 +66,7 @@ final class CatalogCalls implements Catalog {
     this.endings = endings;
     this.sources = sources;
     this.losses = losses;
-    this.layout = layout;
+    this.health = health;
   }
 
   /** Passes a result to the executor of callbacks, since users add their own code to the future. */
@@ -87,11 +89,17 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Integer> createGroup(String name, String type, int replicas) {
     check(name, type);
+    GroupCreation.checkReplicas(replicas);
+    CompletableFuture<Integer> id = new CompletableFuture<>();
+    creations.create(() -> create(name, type, replicas), id);
     return toUser(
-        access
-            .submit(GroupCreation.command(view, name, type, replicas, 0))
-            .thenCompose(
-                created -> endings.awaitKnownDeletions().thenApply(known -> created.getGroup())));
+        id.thenCompose(created -> endings.awaitKnownDeletions().thenApply(known -> created)));
+  }
+
+  private CompletableFuture<Integer> create(String name, String type, int replicas) {
+    return access
+        .submit(GroupCreation.command(view, name, type, replicas, 0))
+        .thenCompose(created -> newGroups.created(created.getGroup()));
   }
 
   private void check(String name, String type) {
@@ -279,12 +287,22 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public Layout layout() {
-    return layout.get();
+    return health.layout();
   }
 
   @Override
   public Layout overview() {
-    return overview.get();
+    return health.overview();
+  }
+
+  @Override
+  public Layout.Excerpt excerpt(int first) {
+    return health.excerpt(first);
+  }
+
+  @Override
+  public List<String> namesOf(String type) {
+    return view.catalog().namesOf(type);
   }
 
   @Override

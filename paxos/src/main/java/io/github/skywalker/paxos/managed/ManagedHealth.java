@@ -87,6 +87,11 @@ final class ManagedHealth implements HealthCheck.Managed {
     return layout(layouts.unsettled());
   }
 
+  /** See {@link Catalog#excerpt}. */
+  Layout.Excerpt excerpt(int first) {
+    return layouts.withSums(layout(layouts.unsettledAndFirst(first)));
+  }
+
   @Override
   public @Nullable String obstacle() {
     return isConverting

@@ -25,6 +25,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.FactsInCatalog;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.SizeReports;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
@@ -85,7 +86,8 @@ public final class ManagedNode {
 
     NearestReplicas nearest = new NearestReplicas(view, links);
     FeedRequests feedRequests = new FeedRequests(resources, view, nearest);
-    RequestServer server = new RequestServer(resources, view, nearest, feedRequests);
+    NewGroups newGroups = new NewGroups(view, clock);
+    RequestServer server = new RequestServer(resources, view, nearest, feedRequests, newGroups);
     NodeRouters routers = new NodeRouters(resources, network, view, server);
     CatalogLoading loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
@@ -158,6 +160,7 @@ public final class ManagedNode {
             groups,
             cluster,
             surveys,
+            newGroups,
             server);
     this.management = new ManagementLoop(resources, network, parts);
     this.health = new ManagedHealth(clock, parts, management, nearest);
@@ -171,8 +174,8 @@ public final class ManagedNode {
             new Sources(resources, view, checkpoints),
             new LossSurvey(loop, view, access, betweenGroups),
             joining,
-            health::layout,
-            health::overview);
+            newGroups,
+            health);
     this.requests = new RoutedCalls(resources, view, routers, calls);
   }
 

@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.requests.FeedRequests;
@@ -46,4 +47,5 @@ record ManagedParts(
     HostedGroups groups,
     JoinedCluster cluster,
     Surveys surveys,
+    NewGroups newGroups,
     RequestServer server) {}

@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.requests.FeedRequests;
@@ -89,6 +90,7 @@ final class ManagementLoop {
   private final Planner planner;
   private final PreferenceWatch preferences;
   private final LocalReplicas replicas;
+  private final NewGroups newGroups;
   private final Joining joining;
   private final HostedGroups groups;
   private final JoinedCluster cluster;
@@ -129,6 +131,7 @@ final class ManagementLoop {
     this.planner = parts.planner();
     this.preferences = parts.preferences();
     this.replicas = parts.replicas();
+    this.newGroups = parts.newGroups();
     this.joining = parts.joining();
     this.groups = parts.groups();
     this.cluster = parts.cluster();
@@ -156,6 +159,7 @@ final class ManagementLoop {
           loading.stop();
           endings.stop();
           votes.stop();
+          newGroups.stop();
         },
         loop);
   }
@@ -203,6 +207,7 @@ final class ManagementLoop {
   }
 
   private void check() {
+    newGroups.check(clock.nanos());
     CatalogGroup row = view.catalog().group(Catalog.GROUP);
     Group catalog = view.local(Catalog.GROUP);
     if (isStopped || row == null) {

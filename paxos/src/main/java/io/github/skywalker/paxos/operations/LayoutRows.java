@@ -30,22 +30,32 @@ public final class LayoutRows {
   private static final Duration FETCHES_TIME = Duration.ofSeconds(1);
 
   private final Layout layout;
+  private final Map<Integer, Integer> masters;
   private final Map<Integer, Layout.Host> hosts = new HashMap<>();
 
   LayoutRows(Layout layout) {
-    this.layout = layout;
+    this(Layout.Excerpt.of(layout));
+  }
+
+  /** Creates the rows of all nodes and moves, and of the groups that an excerpt contains. */
+  public LayoutRows(Layout.Excerpt excerpt) {
+    this.layout = excerpt.layout();
+    this.masters = excerpt.masters();
     layout.nodes().forEach(host -> hosts.put(host.member().nodeId(), host));
   }
 
   /** Returns the present layout; empty if the node is not managed. */
   public static Optional<LayoutRows> of(Node node) {
-    Catalog catalog;
+    return catalogOf(node).map(catalog -> new LayoutRows(catalog.layout()));
+  }
+
+  /** Returns the catalog; empty if the node is not managed. */
+  public static Optional<Catalog> catalogOf(Node node) {
     try {
-      catalog = node.control().catalog();
+      return Optional.of(node.control().catalog());
     } catch (NodeException notManaged) {
       return Optional.empty();
     }
-    return Optional.of(new LayoutRows(catalog.layout()));
   }
 
   /** The layout that the rows describe. */
@@ -67,7 +77,6 @@ public final class LayoutRows {
 
   /** The numbers of groups that concern a node. */
   private static final class Counts {
-    int masters;
     int arriving;
     int leaving;
 
@@ -86,7 +95,6 @@ public final class LayoutRows {
     IntFunction<Counts> of = node -> all.computeIfAbsent(node, first -> new Counts());
     long active = hosts.keySet().stream().filter(this::isActive).count();
     for (Layout.Group group : layout.groups()) {
-      of.apply(group.master()).masters++;
       group
           .move()
           .ifPresent(
@@ -135,7 +143,7 @@ public final class LayoutRows {
             .with("up", host.isUp())
             .withFlag("witness", host.isWitness())
             .with("replicas", host.replicas())
-            .with("masters", counts.masters)
+            .with("masters", masters.getOrDefault(host.member().nodeId(), 0))
             .with("arriving", counts.arriving)
             .with("leaving", counts.leaving);
     host.volume()

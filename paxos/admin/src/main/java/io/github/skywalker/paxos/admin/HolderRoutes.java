@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.admin;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
-import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.coordination.Coordination;
 import io.github.skywalker.coordination.Holder;
@@ -32,12 +31,9 @@ final class HolderRoutes {
    */
   static CompletableFuture<Response> answer(Node node, Parameters given, boolean withLocks) {
     List<String> groups =
-        LayoutRows.of(node).stream()
-            .flatMap(rows -> rows.layout().groups().stream())
-            .filter(group -> group.type().equals(Coordination.TYPE))
-            .map(Layout.Group::name)
+        LayoutRows.catalogOf(node).stream()
+            .flatMap(catalog -> catalog.namesOf(Coordination.TYPE).stream())
             .filter(name -> !given.has("group") || name.equals(given.text("group")))
-            .sorted()
             .toList();
     if (groups.isEmpty() && given.has("group")) {
       throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.operations.LayoutRows;
@@ -23,8 +24,8 @@ final class LayoutPage {
 
   /** Answers a request with the parameters search, lacking, node (0 for all) and first. */
   static CompletableFuture<Response> answer(Node node, Parameters given) {
-    LayoutRows rows =
-        LayoutRows.of(node)
+    Catalog catalog =
+        LayoutRows.catalogOf(node)
             .orElseThrow(
                 () -> new IllegalArgumentException("This node is not part of a managed cluster."));
     int host = given.number("node");
@@ -33,9 +34,18 @@ final class LayoutPage {
       throw new IllegalArgumentException(
           "The parameter \"first\" must be at least 0; got " + first);
     }
-    List<Layout.Group> all = rows.layout().groups();
+    String search = given.text("search");
+    boolean onlyLacking = given.text("lacking").equals("true");
+    boolean needsAll = host != 0 || !search.isBlank();
+    // An excerpt has all groups that lack replicas or move, and these come first.
+    Layout.Excerpt excerpt =
+        needsAll
+            ? Layout.Excerpt.of(catalog.layout())
+            : catalog.excerpt(Math.min(first, Catalog.MAX_GROUPS) + Routes.PAGE);
+    LayoutRows rows = new LayoutRows(excerpt);
+    List<Layout.Group> known = rows.layout().groups();
     List<Layout.Group> found =
-        rows.find(given.text("search"), given.text("lacking").equals("true"))
+        rows.find(search, onlyLacking)
             .filter(
                 group ->
                     host == 0
@@ -47,10 +57,10 @@ final class LayoutPage {
     json.put("notes", rows.notes());
     json.put("nodes", rows.nodes().stream().map(Row::fields).toList());
     json.put("roundTrips", roundTrips(rows.layout()));
-    json.put("all", all.size());
-    json.put("lacking", all.stream().filter(Layout.Group::lacksReplicas).count());
-    json.put("moving", all.stream().filter(group -> group.move().isPresent()).count());
-    json.put("found", found.size());
+    json.put("all", excerpt.groups());
+    json.put("lacking", known.stream().filter(Layout.Group::lacksReplicas).count());
+    json.put("moving", known.stream().filter(group -> group.move().isPresent()).count());
+    json.put("found", needsAll || onlyLacking ? found.size() : excerpt.groups());
     json.put("page", Routes.PAGE);
     json.put(
         "groups",

@@ -366,7 +366,16 @@ final class ManagedPageTest {
   @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future as an Object.
   private static Node withLayout(Node real, Layout layout) {
     Catalog catalog =
-        replacing(Catalog.class, real.control().catalog(), Map.of("layout", none -> layout));
+        replacing(
+            Catalog.class,
+            real.control().catalog(),
+            Map.of(
+                "layout",
+                none -> layout,
+                "overview",
+                none -> layout,
+                "excerpt",
+                first -> Layout.Excerpt.of(layout)));
     SortedSet<Member> members = new TreeSet<>(real.control().nodes().comparator());
     layout.nodes().forEach(host -> members.add(host.member()));
     ClusterControl control =

@@ -57,7 +57,7 @@ public final class CatalogState {
   /** The groups that name failed replicas. */
   private final Set<Integer> failing = new ConcurrentSkipListSet<>();
 
-  private final Map<String, Integer> groupsByType = new ConcurrentHashMap<>();
+  private final Map<String, Set<Integer>> groupsByType = new ConcurrentHashMap<>();
   private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
 
   /** For each node, the size of the groups in which it is a member. */
@@ -227,7 +227,18 @@ public final class CatalogState {
   }
 
   int groupsOfType(String type) {
-    return groupsByType.getOrDefault(type, 0);
+    return groupsByType.getOrDefault(type, Set.of()).size();
+  }
+
+  /** See {@link Catalog#namesOf}. */
+  public List<String> namesOf(String type) {
+    return groupsByType.getOrDefault(type, Set.of()).stream()
+        .filter(id -> id != Catalog.GROUP)
+        .map(groups::get)
+        .filter(Objects::nonNull)
+        .map(CatalogGroup::getName)
+        .sorted()
+        .toList();
   }
 
   public Set<Integer> own() {
@@ -295,7 +306,9 @@ public final class CatalogState {
     countBytes(group, 1);
     countBytes(before, -1);
     if (before == null) {
-      groupsByType.merge(group.getType(), 1, Integer::sum);
+      groupsByType
+          .computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet())
+          .add(group.getId());
     }
     group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
     if (before != null && group.getFormerCount() == 0) {
@@ -331,7 +344,9 @@ public final class CatalogState {
     CatalogGroup removed = groups.remove(group.getId());
     count(removed, -1);
     countBytes(removed, -1);
-    groupsByType.computeIfPresent(group.getType(), (type, count) -> count == 1 ? null : count - 1);
+    groupsByType.computeIfPresent(
+        group.getType(),
+        (type, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same);
     own.remove(group.getId());
   }
 

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.catalog;
 import com.google.common.base.Suppliers;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.managed.placement.DiskLoad;
 import io.github.skywalker.paxos.managed.placement.Placement;
@@ -13,13 +14,17 @@ import io.github.skywalker.proto.DiskUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the cluster for users. Thread: any. */
 public final class Layouts {
@@ -28,6 +33,12 @@ public final class Layouts {
 
   private final ClusterView view;
   private final WorkList unsettled;
+
+  /** The number of groups that each node leads. Guarded by `this`. */
+  private final Map<Integer, Integer> masters = new HashMap<>();
+
+  /** Created by the first use, so that a node without a page does not follow the masters. */
+  private final Supplier<Tally<Integer>> leaders = Suppliers.memoize(this::tallyLeaders);
 
   public Layouts(ClusterView view) {
     this.view = view;
@@ -65,6 +76,38 @@ public final class Layouts {
         .map(id -> state.group(id))
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /** Returns the groups of {@link Catalog#excerpt}. */
+  public Collection<CatalogGroup> unsettledAndFirst(int first) {
+    SortedMap<Integer, CatalogGroup> groups = new TreeMap<>();
+    Stream.concat(unsettled().stream(), view.catalog().groups().stream().limit(Math.max(0, first)))
+        .forEach(group -> groups.put(group.getId(), group));
+    return groups.values();
+  }
+
+  /** Adds the sums over all groups to a layout. */
+  public synchronized Layout.Excerpt withSums(Layout some) {
+    var unused = leaders.get().update();
+    CatalogState state = view.catalog();
+    int groups = state.namedGroups() + (state.group(Catalog.GROUP) == null ? 0 : 1);
+    return new Layout.Excerpt(some, groups, masters);
+  }
+
+  private Tally<Integer> tallyLeaders() {
+    return view.subscribe("leaders")
+        .withProgress()
+        .dependingOn(() -> view.runningNodes().map(node -> node.getMember().getNode()).toList())
+        .tally(
+            this::leaderOf,
+            (group, leader, sign) ->
+                masters.merge(leader, sign, (led, more) -> led + more == 0 ? null : led + more));
+  }
+
+  private @Nullable Integer leaderOf(int group) {
+    CatalogGroup row = view.catalog().group(group);
+    int leader = row == null ? 0 : view.leader(row);
+    return leader == 0 ? null : leader;
   }
 
   /** Describes all nodes, and some groups. */

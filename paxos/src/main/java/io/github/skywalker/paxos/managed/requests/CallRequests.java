@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
@@ -41,14 +42,16 @@ final class CallRequests {
       FeedRequests feeds,
       RequestTargets targets,
       ResultSender sender,
-      OpenAttempts attempts) {
+      OpenAttempts attempts,
+      NewGroups newGroups) {
     this.nearest = nearest;
     this.feeds = feeds;
     this.messages = new MessageRequests(view);
     this.targets = targets;
     this.sender = sender;
     this.attempts = attempts;
-    this.creations = new ClientCreations(resources.options().managed().orElseThrow(), view);
+    this.creations =
+        new ClientCreations(resources.options().managed().orElseThrow(), view, newGroups);
     this.results = resources.storage().results();
     this.turns = new QueryTurns(results, resources.options().maxResultBytes());
   }

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.GroupCreation;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
@@ -21,8 +22,10 @@ import java.util.concurrent.CompletableFuture;
 final class ClientCreations {
   private final Map<String, Integer> limits;
   private final ClusterView view;
+  private final NewGroups newGroups;
 
-  ClientCreations(ManagedOptions options, ClusterView view) {
+  ClientCreations(ManagedOptions options, ClusterView view, NewGroups newGroups) {
+    this.newGroups = newGroups;
     this.limits = options.clientsMayCreate();
     this.view = view;
   }
@@ -53,7 +56,8 @@ final class ClientCreations {
     return catalog
         .proposals()
         .libraryPropose(command.toByteArray())
-        .thenApply(ClientCreations::idOf);
+        .thenCompose(outcome -> newGroups.created(idOf(outcome)))
+        .thenApply(Ints::toByteArray);
   }
 
   private static CreateGroup parse(GroupRequest request) {
@@ -64,9 +68,9 @@ final class ClientCreations {
     }
   }
 
-  private static byte[] idOf(ProposeResult outcome) {
+  private static int idOf(ProposeResult outcome) {
     try {
-      return Ints.toByteArray(CatalogAccess.resultOf(outcome).getGroup());
+      return CatalogAccess.resultOf(outcome).getGroup();
     } catch (NodeException failed) {
       // The client repeats a request that was not answered, but not one that the catalog has
       // refused.

@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
@@ -71,14 +72,19 @@ public final class RequestServer {
   private final Map<GroupRequest.Kind, Handler> handlers = new EnumMap<>(GroupRequest.Kind.class);
 
   public RequestServer(
-      NodeResources resources, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+      NodeResources resources,
+      ClusterView view,
+      NearestReplicas nearest,
+      FeedRequests feeds,
+      NewGroups newGroups) {
     this.view = view;
     this.feeds = feeds;
     this.targets = new RequestTargets(view, nearest);
     this.gate = new ClientGate(feeds.rights, view, targets);
     ResultSender sender = new ResultSender(resources.options(), view, targets, attempts);
     this.proposals = new ProposalRequests(resources.clock(), view, targets, sender, attempts);
-    this.calls = new CallRequests(resources, view, nearest, feeds, targets, sender, attempts);
+    this.calls =
+        new CallRequests(resources, view, nearest, feeds, targets, sender, attempts, newGroups);
     for (GroupRequest.Kind kind : GroupRequest.Kind.values()) {
       handlers.put(kind, handlerOf(kind));
     }

@@ -1,0 +1,83 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The groups that were created through this node, and have no master yet. The catalog creates
+ * groups much faster than nodes open them. So the answer to a creation waits while many earlier
+ * groups lack a master, and its sender holds further creations back. Thread: any.
+ */
+public final class NewGroups {
+  /** For each node of the cluster, how many of these groups are answered at once. */
+  public static final int PER_NODE = 32;
+
+  /** A group that cannot be opened delays later ones for this time. It is half a usual timeout. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private record Created(int id, long at, CompletableFuture<Integer> answer) {}
+
+  private final ClusterView view;
+  private final Clock clock;
+
+  // Both guarded by `this`.
+  private final List<Created> groups = new ArrayList<>();
+  private boolean isStopped;
+
+  public NewGroups(ClusterView view, Clock clock) {
+    this.view = view;
+    this.clock = clock;
+  }
+
+  /** Notes a group that this node's catalog contains. Returns its id when it may be answered. */
+  public synchronized CompletableFuture<Integer> created(int id) {
+    CompletableFuture<Integer> answer = new CompletableFuture<>();
+    boolean waitsForMaster = !isStopped && lacksMaster(id);
+    if (!waitsForMaster || groups.size() < limit()) {
+      answer.complete(id);
+    }
+    if (waitsForMaster) {
+      groups.add(new Created(id, clock.nanos(), answer));
+    }
+    return answer;
+  }
+
+  /** Gives the answers that are due. */
+  public void check(long now) {
+    List<Created> due = new ArrayList<>();
+    synchronized (this) {
+      List<Created> remaining = new ArrayList<>();
+      for (Created each : groups) {
+        boolean stays = !isStopped && now - each.at < PATIENCE_NANOS && lacksMaster(each.id);
+        (stays ? remaining : due).add(each);
+      }
+      groups.clear();
+      groups.addAll(remaining);
+      remaining.stream().limit(limit()).forEach(due::add);
+    }
+    due.forEach(each -> each.answer.complete(each.id));
+  }
+
+  /** Gives all answers, and delays no further ones. */
+  public void stop() {
+    synchronized (this) {
+      isStopped = true;
+    }
+    check(clock.nanos());
+  }
+
+  private long limit() {
+    return PER_NODE * view.catalog().nodes().count();
+  }
+
+  private boolean lacksMaster(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    Group own = view.local(id);
+    return row != null && (own == null || own.view().master().isEmpty()) && view.leader(row) == 0;
+  }
+}
