@@ -18,7 +18,8 @@ public interface StateDigest extends AutoCloseable {
    * loop.
    *
    * @throws IOException if the state cannot be read; this node then compares nothing at this
-   *     instance
+   *     instance. It logs a warning, unless the cause is a {@link
+   *     java.util.concurrent.CancellationException}.
    */
   byte[] compute() throws IOException;
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -163,6 +164,10 @@ public final class StateComparison {
             digests.put(machine, hash(state.compute()));
           } catch (Exception | Error fault) {
             MemoryAlarm.check(fault);
+            if (fault.getCause() instanceof CancellationException) { // As during a close.
+              log.debug("Group {}: the digest of machine {} was cancelled.", group, machine, fault);
+              return;
+            }
             log.warn(
                 "Group {}: the digest of machine {} at instance {} could not be computed. This node"
                     + " does not compare the state of the machine at this instance.",

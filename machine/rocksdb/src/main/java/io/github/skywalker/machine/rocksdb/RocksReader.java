@@ -5,6 +5,7 @@ import io.github.skywalker.machine.rocksdb.PageReader.Page;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
@@ -94,7 +95,8 @@ final class RocksReader {
   /** Like {@link RocksDatabase#page}, for the records of a snapshot. */
   List<Row> page(byte[] from, byte[] to, int limit, Snapshot snapshot) throws IOException {
     if (writer.isStopping()) {
-      throw new IOException("the node is stopping");
+      throw new IOException(
+          "the node is stopping", new CancellationException("the node is stopping"));
     }
     if (limit <= 0 || !Keys.isBefore(from, to)) {
       return List.of();
