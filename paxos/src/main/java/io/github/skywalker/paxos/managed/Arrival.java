@@ -164,7 +164,11 @@ final class Arrival {
         || row.getMembersList().stream().anyMatch(node -> isGone(node, row));
   }
 
+  /** While moves are paused, a node that can return from a stop does not wait for growth. */
   private long wanted(CatalogGroup row) {
+    if (!isEphemeral && view.catalog().isPaused()) {
+      return row.getMembersCount();
+    }
     return row.getId() == Catalog.GROUP
         ? Math.min(
             CATALOG_MEMBERS,
