@@ -207,6 +207,7 @@ final class ManagedOverloadTest {
     try (ManagedCluster cluster = start(1_000, 100);
         VirtualClient client = VirtualClient.connect(cluster.address(0))) {
       List<GroupHandle> group = List.of(create(cluster, client, "a"));
+      VirtualBed.pass(ofSeconds(5)); // The first reports of the nodes to the catalog would count.
       long before = taken(cluster);
 
       assertEquals(Map.of(Status.OK, 3_000), offer(group, 3_000, 1, () -> {}).await().counts);

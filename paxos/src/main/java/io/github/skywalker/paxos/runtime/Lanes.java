@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares one loop between groups whose tasks call the application, and so can block. Each group has
- * a {@link Lane}, whose tasks run one after the other. The lanes take turns, with one task each.
+ * a {@link Lane}, whose tasks run one after the other. The lanes take turns. A lane may begin
+ * further tasks until its turn has lasted 2 ms, so that many short tasks do not fall behind a few
+ * long ones.
  *
  * <p>Normally the home loop runs all tasks. If lanes wait too long behind a task, a spare loop
  * takes over, until the home loop is free again. A lane without tasks costs no thread.
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class Lanes {
   /** The pause between two checks whether a spare loop is still needed. */
   static final Duration SPARE_TIME = Duration.ofSeconds(10);
+
+  private static final long TURN_NANOS = 2_000_000;
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
@@ -141,12 +145,12 @@ public final class Lanes {
     }
   }
 
-  /** A task that runs. Its turn ends once: when it returns, or when it is overtaken. */
+  /** A task that runs. It ends once: when it returns, or when it is overtaken. */
   private static final class Call {
     final Lane lane;
     final long since;
 
-    /** Null during the turn. Then a future that completes when the task has returned. */
+    /** Null until it ends. Then a future that completes when the task has returned. */
     final AtomicReference<@Nullable CompletableFuture<?>> end = new AtomicReference<>();
 
     Call(Lane lane, long since) {
@@ -163,6 +167,11 @@ public final class Lanes {
     /** Guarded by the lock of {@link Lanes}. */
     boolean isRetired;
 
+    /** The last task, if its lane has further ones and is not in the queue. Thread: the loop. */
+    private @Nullable Call unfinished;
+
+    private long turnSince;
+
     Worker(TaskLoop loop) {
       this.loop = loop;
     }
@@ -170,11 +179,12 @@ public final class Lanes {
     @Override
     @NotInlined
     public void run() {
-      Lane lane = (this == current || isClosing) ? ready.poll() : null;
+      long now = clock.nanos();
+      Lane lane = nextLane(now);
       if (lane == null) {
         return;
       }
-      Call mine = new Call(lane, clock.nanos());
+      Call mine = new Call(lane, now);
       call.set(mine);
       try {
         lane.tasks.remove().run();
@@ -192,10 +202,34 @@ public final class Lanes {
       CompletableFuture<?> overtaken = mine.end.compareAndExchange(null, DONE);
       if (overtaken != null) {
         overtaken.complete(null);
+      } else if (this == home && mine.lane.size.get() > 1) {
+        mine.lane.size.decrementAndGet();
+        unfinished = mine;
+        loop.execute(this);
       } else if (mine.lane.endTurn()) {
         Worker next = isClosing ? this : current; // A closed loop takes only its own tasks.
         next.loop.execute(next);
       }
+    }
+
+    private @Nullable Lane nextLane(long now) {
+      Call last = unfinished;
+      unfinished = null;
+      // A clock that stands still ends the turn, which could otherwise last for ever.
+      if (last != null && now != last.since && now - turnSince < TURN_NANOS) {
+        return last.lane;
+      }
+      turnSince = now;
+      if (last != null) {
+        last.lane.enqueue();
+      }
+      Worker present = current;
+      if (this == present || isClosing) {
+        return ready.poll();
+      } else if (last != null) {
+        present.loop.execute(present);
+      }
+      return null;
     }
 
     /** Returns the present task if it has run for a time; otherwise null. */

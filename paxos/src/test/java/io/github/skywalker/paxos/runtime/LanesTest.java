@@ -58,6 +58,22 @@ class LanesTest {
   }
 
   @Test
+  void shortTasksShareATurnUntilItsTimeIsOver() {
+    for (String name : List.of("a1", "a2", "a3", "a4", "a5")) {
+      slow.execute(
+          () -> {
+            ran.add(name);
+            timers.advanceMillis(1);
+          });
+    }
+    add(other, "b1", "b2");
+
+    home.runAll();
+
+    assertEquals(List.of("a1", "a2", "b1", "a3", "a4", "b2", "a5"), ran);
+  }
+
+  @Test
   void aSpareLoopRunsTheOtherLanesUntilTheHomeLoopIsFree() {
     slow.execute(
         () -> {
