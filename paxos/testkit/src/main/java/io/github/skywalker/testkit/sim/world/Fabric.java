@@ -185,10 +185,19 @@ public final class Fabric {
     wrongValues = others;
   }
 
-  /** Returns the message to send in place of this one. It is mostly the same message. */
-  Envelope instead(SimNetwork by, int to, Envelope said) {
+  /**
+   * Returns the message to send in place of this one. It is mostly the same message.
+   *
+   * @param whole the message that a last fragment completes; otherwise {@code said}
+   */
+  Envelope instead(SimNetwork by, int to, Envelope said, Envelope whole) {
     Envelope forged = forger.instead(by, said);
-    return wrongValues == null ? forged : wrongValues.instead(by.id(), to, forged);
+    if (wrongValues == null) {
+      return forged;
+    }
+    Envelope original = said.hasFragment() ? whole : forged;
+    Envelope wrong = wrongValues.instead(by.id(), to, original);
+    return wrong.equals(original) ? forged : wrong;
   }
 
   /** Returns the size of all messages that have left their senders. */

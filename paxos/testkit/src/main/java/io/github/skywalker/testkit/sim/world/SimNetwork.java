@@ -147,7 +147,8 @@ public final class SimNetwork implements Network {
 
   @Override
   public void send(int node, Lane lane, Envelope message) {
-    requests.sent(node, message.hasFragment() ? join(node, message) : message);
+    Envelope whole = message.hasFragment() ? join(node, message) : message;
+    requests.sent(node, whole);
     process.sentAccepts().sent(node, message);
     earlyVotes.sends(message);
     upgradeAttempts.sends(message);
@@ -160,7 +161,7 @@ public final class SimNetwork implements Network {
       connection = dial(peer, lane);
     }
     if (connection != null) {
-      connection.send(fabric.instead(this, node, message));
+      connection.send(fabric.instead(this, node, message, whole));
     }
   }
 
