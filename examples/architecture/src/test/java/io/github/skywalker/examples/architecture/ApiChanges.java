@@ -8,6 +8,7 @@ import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiConstructor;
 import japicmp.model.JApiHasChangeStatus;
 import java.io.File;
 import java.io.IOException;
@@ -107,7 +108,18 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
     List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
     Stream.of(type.getInterfaces(), type.getConstructors(), type.getMethods(), type.getFields())
         .forEach(parts::addAll);
+    parts.removeIf(ApiChanges::wasHiddenConstructor);
     return parts;
+  }
+
+  /** japicmp also lists the constructors that no program can call. */
+  private static boolean wasHiddenConstructor(JApiCompatibility part) {
+    return part instanceof JApiConstructor constructor
+        && constructor
+            .getAccessModifier()
+            .getOldModifier()
+            .filter(old -> old != AccessModifier.PUBLIC && old != AccessModifier.PROTECTED)
+            .isPresent();
   }
 
   /**

@@ -52,6 +52,9 @@ class PublicApiTest {
       breaks | record T(int a) {}                        | record T(int a, int b) {}
       breaks | enum T { A, B }                           | enum T { A }
       breaks | enum Status { A }                         | enum Status { A, B }
+      breaks | class T { public T(int a) {} }            | class T { T(int a) {} }
+      breaks | class T { protected T(int a) {} }         | class T { protected T(long a) {} }
+      fits   | final class T { T(int a) {} }             | final class T { T(long a) {} }
       fits   | enum T { A }                              | enum T { A, B }
       fits   | interface T {}                            | interface T { default void a() {} }
       fits   | interface T {}                            | interface T { interface U { void a(); } }
