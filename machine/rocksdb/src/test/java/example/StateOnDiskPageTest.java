@@ -16,6 +16,7 @@ import io.github.skywalker.testkit.Simulation;
 import io.github.skywalker.testkit.SimulationOptions;
 import io.github.skywalker.testkit.SimulationReport;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -61,6 +62,8 @@ class StateOnDiskPageTest {
         .takeWhile(line -> line.startsWith("|"))
         .map(row -> row.replaceAll("[`,]", "").split(" *\\| *", -1))
         .forEach(cells -> stated.put(cells[1], cells[2]));
+    long half = Descriptors.knownLimit().orElse(8_192) / 2;
+    stated.replace("openFiles", "half of the limit of the process", Long.toString(half));
 
     Map<String, String> defaults = new TreeMap<>();
     for (Field option : RocksEngine.Builder.class.getDeclaredFields()) {
