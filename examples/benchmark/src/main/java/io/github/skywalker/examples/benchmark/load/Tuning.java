@@ -3,6 +3,7 @@ package io.github.skywalker.examples.benchmark.load;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -11,6 +12,34 @@ import picocli.CommandLine.Option;
  * field here, a line in {@link #words}, and a line in {@code LocalNode.tune}.
  */
 public final class Tuning {
+
+  /** The calls with which a load can propose to managed groups. */
+  public enum Call {
+    /** {@code node.propose} with the id of the group. A client uses a handle. */
+    ID,
+    /** {@code GroupHandle.propose} with a callback. */
+    HANDLE,
+    /** {@code TypedGroup.propose}, which returns a future. */
+    TYPED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Option(
+      names = "--call",
+      paramLabel = "WORD",
+      description =
+          "call that proposes to managed groups: handle, typed for a typed handle, or id for"
+              + " node.propose; default handle")
+  public Call call = Call.HANDLE;
+
+  @Option(
+      names = "--typed-machine",
+      description = "use a typed machine, which returns results; --call typed always does")
+  public boolean typedMachine;
 
   @Option(
       names = "--group-loops",
@@ -52,6 +81,12 @@ public final class Tuning {
     }
     if (managed) {
       words.add("--managed");
+    }
+    if (call != Call.HANDLE) {
+      words.add("--call=" + call);
+    }
+    if (typedMachine) {
+      words.add("--typed-machine");
     }
     if (polling != null) {
       words.add("--polling=" + polling.toMillis() + "ms");

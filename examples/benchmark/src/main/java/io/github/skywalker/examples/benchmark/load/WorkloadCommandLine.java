@@ -26,6 +26,7 @@ public final class WorkloadCommandLine {
         .registerConverter(Workload.ProposeAt.class, word(Workload.ProposeAt.values()))
         .registerConverter(Workload.Storage.class, word(Workload.Storage.values()))
         .registerConverter(Workload.Consistency.class, word(Workload.Consistency.values()))
+        .registerConverter(Tuning.Call.class, word(Tuning.Call.values()))
         .setExecutionExceptionHandler(WorkloadCommandLine::failed);
   }
 

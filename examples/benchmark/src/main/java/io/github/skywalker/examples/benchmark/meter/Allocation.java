@@ -14,13 +14,18 @@ public final class Allocation {
   /** The total of each thread at the last call, by thread id. */
   private final Map<Long, Long> before = new HashMap<>();
 
-  /** Returns the bytes since the last call. Threads that have ended since then are not counted. */
+  /**
+   * Returns the bytes since the last call. Threads that have ended since then are not counted. Nor
+   * is the calling thread, which copies the histograms of the measurement.
+   */
   public long takeBytes() {
     long[] ids = threads.getAllThreadIds();
     long[] totals = threads.getThreadAllocatedBytes(ids);
     long bytes = 0;
     for (int i = 0; i < ids.length; i++) {
-      bytes += Math.max(0, totals[i] - before.getOrDefault(ids[i], 0L));
+      if (ids[i] != Thread.currentThread().getId()) {
+        bytes += Math.max(0, totals[i] - before.getOrDefault(ids[i], 0L));
+      }
       before.put(ids[i], totals[i]);
     }
     return bytes;

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.benchmark.system;
 
 import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import java.io.IOException;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.stream.IntStream;
 final class LocalClient extends ClientEndpoint {
 
   private final Client client;
-  private final List<RemoteGroup> groups;
+  private final List<Proposer> groups;
 
   LocalClient(List<String> addresses, Workload work) throws IOException {
     super(work.groups());
@@ -19,13 +18,13 @@ final class LocalClient extends ClientEndpoint {
     this.groups =
         IntStream.range(0, work.groups())
             .mapToObj(ManagedNodes::nameOf)
-            .map(client::group)
+            .map(name -> Proposer.of(client.group(name), work.tuning().call))
             .toList();
   }
 
   @Override
   public void propose(int group, byte[] value, Done done) {
-    groups.get(group).propose(value, result -> done.done(LocalNode.fateOf(result)));
+    groups.get(group).propose(value, done);
   }
 
   @Override

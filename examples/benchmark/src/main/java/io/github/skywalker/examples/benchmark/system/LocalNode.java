@@ -30,6 +30,10 @@ public final class LocalNode extends LoadedEndpoint {
   private final Node node;
   private final boolean isManaged;
   private final int groups;
+  private final boolean hasTypedMachines;
+
+  /** The proposer of each group of the load. */
+  private final List<Proposer> proposers;
 
   /** The machines, by the ids of their groups. */
   private final Map<Integer, CountingMachine> machines = new ConcurrentHashMap<>();
@@ -89,6 +93,7 @@ public final class LocalNode extends LoadedEndpoint {
     super(work.groups());
     this.isManaged = work.isManaged();
     this.groups = work.groups();
+    this.hasTypedMachines = work.tuning().typedMachine || work.tuning().call == Tuning.Call.TYPED;
     this.ids = isManaged ? new int[groups] : IntStream.range(0, groups).toArray();
     if (!isManaged) {
       options
@@ -111,6 +116,8 @@ public final class LocalNode extends LoadedEndpoint {
     }
     tune(options.dataDirectory(directory), work.tuning());
     this.node = PaxosNode.start(options.build());
+    this.proposers =
+        IntStream.range(0, groups).mapToObj(group -> proposerOf(group, work.tuning())).toList();
     if (isManaged && self.nodeId() == members.size()) {
       try {
         ManagedGroups.create(node, members.size(), groups);
@@ -124,7 +131,14 @@ public final class LocalNode extends LoadedEndpoint {
   private GroupOptions.Builder addMachine(GroupOptions.Builder group) {
     CountingMachine machine = new CountingMachine();
     machines.put(group.id(), machine);
-    return group.machine(machine);
+    return group.machine(hasTypedMachines ? new TypedCounter(machine) : machine);
+  }
+
+  private Proposer proposerOf(int group, Tuning tuning) {
+    if (isManaged && tuning.call != Tuning.Call.ID) {
+      return Proposer.of(node.group(ManagedNodes.nameOf(group)), tuning.call);
+    }
+    return (value, done) -> node.propose(ids[group], value, result -> done.done(fateOf(result)));
   }
 
   private void findGroups() throws IOException {
@@ -158,16 +172,12 @@ public final class LocalNode extends LoadedEndpoint {
 
   @Override
   public void propose(int group, byte[] value, Done done) {
-    node.propose(ids[group], value, result -> done.done(fateOf(result)));
+    proposers.get(group).propose(value, done);
   }
 
   /** Returns the fate of a proposal, in the terms of the load. */
   public static Fate fateOf(ProposeResult result) {
-    return switch (result.fate()) {
-      case APPLIED -> Fate.DONE;
-      case NEVER -> Fate.NEVER;
-      case UNKNOWN -> Fate.UNKNOWN;
-    };
+    return Proposer.fateOf(result);
   }
 
   @Override
