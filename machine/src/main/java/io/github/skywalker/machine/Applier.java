@@ -1,51 +1,27 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.api.CapturedQuery;
-import io.github.skywalker.api.DamagedStateException;
-import io.github.skywalker.api.QueryMachine;
-import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.MemoryAlarm;
-import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies chosen values to the user's state machines of one group, in the order of the instances,
- * and reports the results.
+ * and reports the results. It keeps the order of values, checkpoints and tasks in an {@link
+ * ApplyQueue}, and passes them to the {@link MachineRunner}.
  *
  * <p>The group loop adds the values, and the apply loop calls the machines. So a slow machine does
  * not block the group. If the machines are too far behind, later values are not kept in memory, but
  * read from the log when the machines reach them; see {@link #limit}.
  */
 public final class Applier {
-
-  /** Receives the result of {@link #capture}. Thread: apply loop. */
-  public interface CaptureCallback {
-
-    /** Called with the captured state, which the receiver must close. */
-    void captured(Capture capture);
-
-    /** Called if the state could not be captured. */
-    void failed(Throwable why);
-  }
 
   /** Reads values that are no longer in memory from the log. Thread: apply loop. */
   public interface ValueReader {
@@ -54,34 +30,23 @@ public final class Applier {
     Value read(long instance) throws IOException;
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
-
   /** The approximate memory that a value uses in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 256;
 
   /** The approximate memory that each entry of a value uses in addition to its bytes. */
   private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-  /**
-   * A task that waits for an instance.
-   *
-   * @param otherwise runs instead if the instance will not be applied
-   */
-  private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
-
   /** Machines that have not been called yet. */
   public static final class MachineSet {
-    private final StateMachines machines;
-    private final List<StateMachine> inOrderOfOptions;
+    private final CommandPipeline pipeline;
 
-    private MachineSet(StateMachines machines, List<StateMachine> inOrderOfOptions) {
-      this.machines = machines;
-      this.inOrderOfOptions = inOrderOfOptions;
+    private MachineSet(CommandPipeline pipeline) {
+      this.pipeline = pipeline;
     }
 
     /** Returns the last instance that every machine has executed. */
     public long leastExecuted() {
-      return machines.leastExecuted();
+      return pipeline.machines().leastExecuted();
     }
 
     /**
@@ -89,49 +54,22 @@ public final class Applier {
      * checkpoint for its feed.
      */
     public boolean hasStored(long instance) {
-      return machines.hasStored(instance);
+      return pipeline.machines().hasStored(instance);
     }
 
     /** Whether no machine has executed anything. */
     public boolean isEmpty() {
-      return machines.heldUpTo() == 0;
+      return pipeline.machines().heldUpTo() == 0;
     }
   }
 
-  private final int group;
   private final Executor loop;
+  private final MachineRunner runner;
+  private final Captures captures;
   private final ApplyQueue queue;
-  private final Function<List<StateMachine>, MachineSet> preparation;
-  private volatile StateMachines machines;
-  private volatile List<StateMachine> inOrderOfOptions;
-  private final CapturedStates captured = new CapturedStates(this::callFailed);
-  private final SpillStore outputStore;
+  private final BiFunction<List<StateMachine>, BooleanSupplier, CommandPipeline> preparation;
   private final ValueReader log;
-  private final ApplyListener listener;
-  private volatile long appliedUpTo;
   private volatile long addedUpTo;
-  private volatile Skips skips = Skips.NONE;
-
-  /** The time that was last passed to {@link ApplyListener#wakeUpAt}. Thread: apply loop. */
-  private long toldWakeUp = Long.MAX_VALUE;
-
-  /** Set when a machine has failed or this applier is closed. No machine is called from then on. */
-  private volatile boolean stopped;
-
-  private volatile boolean closed;
-
-  /** Whether the state will be deleted, so that a failure of the running call does not count. */
-  private volatile boolean isDiscarding;
-
-  /** Whether the machines may be loading a checkpoint. */
-  private volatile boolean loading;
-
-  /** The callers that wait for the value that is being applied; null if there is none. */
-  private volatile @Nullable Callers applying;
-
-  /** The tasks that wait for an instance, the lowest one first. Thread: apply loop. */
-  private final PriorityQueue<AwaitedInstance> awaited =
-      new PriorityQueue<>((a, b) -> Long.compare(a.instance, b.instance));
 
   /**
    * Creates an applier. Asks each machine for the last instance that it has executed.
@@ -149,17 +87,20 @@ public final class Applier {
       Clock clock,
       ValueReader log,
       ApplyListener listener) {
-    this.group = group;
     this.log = log;
-    this.outputStore = outputs;
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
     this.preparation =
-        its ->
-            new MachineSet(new StateMachines(group, its, results, feed, clock, () -> stopped), its);
-    this.machines = preparation.apply(machines).machines;
-    this.inOrderOfOptions = machines;
-    this.listener = listener;
+        (its, stopped) -> new CommandPipeline(group, its, results, feed, clock, stopped);
+    this.runner =
+        new MachineRunner(
+            group, loop, stopped -> preparation.apply(machines, stopped), outputs, listener);
+    this.captures = new Captures(runner, queue, loop);
+  }
+
+  /** Returns the access to the state of the machines. Thread: any. */
+  public Captures captures() {
+    return captures;
   }
 
   /**
@@ -178,7 +119,7 @@ public final class Applier {
             bytes,
             bytes + VALUE_OVERHEAD_BYTES + value.entries().size() * ENTRY_OVERHEAD_BYTES,
             new Backlog.Waiting(callers, verdicts)),
-        () -> apply(instance, value, time, verdicts, callers));
+        () -> runner.apply(instance, value, time, verdicts, callers));
   }
 
   /**
@@ -220,20 +161,19 @@ public final class Applier {
 
   /** Sets the commands that are not executed. Call it before their values are added. */
   public void skip(Skips known) {
-    skips = known;
+    runner.skip(known);
   }
 
   /** Returns the commands that are not executed. Thread: any. */
   public Skips skips() {
-    return skips;
+    return runner.skips();
   }
 
   /**
    * Stops calling the machines, as after a failure. Later values are reported as lost. Thread: any.
    */
   public void stop() {
-    stopped = true;
-    loop.execute(this::runAwaited);
+    runner.stop();
   }
 
   /**
@@ -242,11 +182,11 @@ public final class Applier {
    * @throws IllegalArgumentException if they differ from the present ones in their ids
    */
   public MachineSet prepare(List<StateMachine> next) {
-    MachineSet prepared = preparation.apply(next);
-    if (!prepared.machines.canReplace(machines)) {
+    CommandPipeline prepared = preparation.apply(next, runner::isStopped);
+    if (!prepared.machines().canReplace(runner.machines())) {
       throw new IllegalArgumentException("they must have the ids of the former ones");
     }
-    return prepared;
+    return new MachineSet(prepared);
   }
 
   /**
@@ -257,20 +197,7 @@ public final class Applier {
    * @param mayRun decides on the apply loop whether the new machines are called
    */
   public void restart(MachineSet next, BooleanSupplier mayRun) {
-    queue.restore(
-        0,
-        () -> {
-          machines = next.machines;
-          feed().clear();
-          inOrderOfOptions = next.inOrderOfOptions;
-          isDiscarding = false;
-          appliedUpTo = 0;
-          toldWakeUp = Long.MAX_VALUE;
-          stopped = false; // Before the checks, so that a concurrent stop is not lost.
-          if (closed || !mayRun.getAsBoolean()) {
-            stopped = true;
-          }
-        });
+    queue.restore(0, () -> runner.restart(next.pipeline, mayRun));
   }
 
   /**
@@ -291,28 +218,7 @@ public final class Applier {
 
   /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
   public void announceDiscard() {
-    isDiscarding = true;
-    for (StateMachine machine : inOrderOfOptions) {
-      try {
-        if (machine.storesOwnState()) {
-          machine.beforeDiscard();
-        }
-      } catch (RuntimeException | Error fault) {
-        MemoryAlarm.check(fault);
-        logger.error(
-            "Group {}: beforeDiscard of the machine {} has failed.",
-            group,
-            machine.getClass().getName(),
-            fault);
-      }
-    }
-  }
-
-  private void logEndedCall(@Nullable Throwable fault) {
-    logger.info(
-        "Group {}: a call of a machine has failed before the deletion of its state: {}",
-        group,
-        fault == null ? "its result is wrong" : ExceptionText.quote(fault));
+    runner.announceDiscard();
   }
 
   /**
@@ -321,23 +227,17 @@ public final class Applier {
    * @param ofMachines whether the machines also delete the state that they have stored
    */
   public void discardState(boolean ofMachines) throws IOException {
-    Invariant.check(stopped, "The state of running machines is deleted");
-    for (StateMachine machine : inOrderOfOptions) {
-      if (ofMachines && machine.storesOwnState()) {
-        machine.discardStoredState();
-      }
-    }
-    feed().clear();
+    runner.discardState(ofMachines);
   }
 
   /** Returns whether no machine is called any more. Thread: any. */
   public boolean isStopped() {
-    return stopped;
+    return runner.isStopped();
   }
 
   /** Returns whether any machine stores its own state. */
   public boolean storesOwnState() {
-    return machines.storeOwnState();
+    return runner.machines().storeOwnState();
   }
 
   /**
@@ -353,14 +253,9 @@ public final class Applier {
    * as lost, including the value that is being applied. Thread: any.
    */
   public void close() {
-    closed = true;
-    stopped = true;
-    Callers present = applying;
-    if (present != null) {
-      reportLost(present);
-    }
+    runner.close();
     queue.close();
-    loop.execute(this::runAwaited);
+    runner.stop(); // Ends the tasks that wait for an instance.
   }
 
   /**
@@ -368,7 +263,7 @@ public final class Applier {
    * {@link #close}, no machine reads them any more. Thread: any.
    */
   public boolean isLoading() {
-    return loading;
+    return runner.isLoading();
   }
 
   /** Runs a task on the apply loop, after all values and tasks that were added before. */
@@ -392,110 +287,12 @@ public final class Applier {
    * @param otherwise runs instead if this applier has failed or was closed
    */
   public void whenApplied(long instance, Runnable then, Runnable otherwise) {
-    loop.execute(
-        () -> {
-          awaited.add(new AwaitedInstance(instance, then, otherwise));
-          runAwaited();
-        });
-  }
-
-  /**
-   * Captures the state of all machines at one instance: after all values that were added before,
-   * and before all values that are added later.
-   *
-   * @param instance the last added instance. Must not be below {@link #heldUpTo}, because a machine
-   *     would then capture a later state.
-   */
-  public void capture(long instance, CaptureCallback then) {
-    queue.addTask(
-        null,
-        () -> {
-          if (stopped || appliedUpTo != instance || machines.heldUpTo() > instance) {
-            then.failed(new IOException("The state machines are not at instance " + instance));
-            return;
-          }
-          Capture capture;
-          try {
-            capture = machines.capture(instance);
-          } catch (IOException | RuntimeException | Error fault) {
-            MemoryAlarm.check(fault);
-            callFailed(fault);
-            then.failed(fault);
-            return;
-          }
-          if (stopped) { // The node may have closed the loop that would write the capture.
-            try (capture) {
-              then.failed(new IOException("The state machines have stopped"));
-            }
-            return;
-          }
-          captured.add(capture);
-          then.captured(capture);
-        });
-  }
-
-  /**
-   * Captures the state of the machines that offer digests, after the last applied instance. The
-   * caller must close each captured state. Thread: apply loop, between two values.
-   *
-   * @return the captured states by machine id; empty if a machine is ahead of the instance
-   */
-  public SortedMap<Integer, StateDigest> captureDigests() throws IOException {
-    SortedMap<Integer, StateDigest> digests;
-    try {
-      digests = machines.captureDigests(appliedUpTo);
-    } catch (IOException | RuntimeException thrown) {
-      callFailed(thrown);
-      throw thrown;
-    }
-    if (stopped) { // The node may have closed the loop that would compute them.
-      digests.values().forEach(StateDigest::close);
-      digests.clear();
-    }
-    digests.replaceAll((machine, digest) -> captured.add(digest));
-    return digests;
-  }
-
-  /** See {@link QueryMachine#captureQuery}. The caller closes the result. Thread: apply loop. */
-  public Optional<CapturedQuery> captureQuery(QueryMachine machine, byte[] question)
-      throws Exception {
-    // The node may have closed the loop that would answer it.
-    return stopped ? Optional.empty() : machine.captureQuery(question).map(captured::add);
-  }
-
-  /** Returns whether an exception of a machine concerns the state of this replica as a whole. */
-  public static boolean concernsState(Throwable thrown) {
-    return DamagedStateException.isCauseOf(thrown) || UnavailableStateException.isCauseOf(thrown);
-  }
-
-  /**
-   * Takes the exception of a call that changes no state: a read, a digest or a snapshot. Stops the
-   * machines if it {@link #concernsState}. Thread: any.
-   */
-  public void callFailed(Throwable thrown) {
-    if (stopped || !concernsState(thrown)) {
-      return;
-    }
-    StateMachines called = machines;
-    loop.execute(
-        () -> {
-          if (!stopped && machines == called) {
-            fail(
-                appliedUpTo + 1,
-                "a machine cannot read its state: " + ExceptionText.quote(thrown),
-                thrown);
-          }
-        });
-  }
-
-  /** Returns a future that completes when all captured states are closed. Thread: any. */
-  public CompletableFuture<Void> capturesClosed() {
-    return captured.closed();
+    loop.execute(() -> runner.await(instance, then, otherwise));
   }
 
   /** Returns the events and messages of the group. Thread: any. */
   public FeedState feed() {
-    return machines.feed().state;
+    return runner.machines().feed().state;
   }
 
   /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
@@ -509,12 +306,12 @@ public final class Applier {
 
   /** Returns the connection between the present machines and the feed. Thread: any. */
   public MachineFeed machineFeed() {
-    return machines.feed();
+    return runner.machines().feed();
   }
 
   /** Returns the machines, in the order of the options. Thread: any. */
   public List<StateMachine> machines() {
-    return inOrderOfOptions;
+    return runner.machines().inOrderOfOptions();
   }
 
   /**
@@ -530,47 +327,7 @@ public final class Applier {
    */
   public void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
     addedUpTo = Math.max(addedUpTo, instance);
-    queue.restore(
-        instance,
-        () -> {
-          if (load(instance, time, checkpoint, trusted)) {
-            appliedUpTo = instance;
-            listener.restored(instance);
-            tellWakeUp(instance, time);
-            runAwaited();
-          }
-        });
-  }
-
-  /** Returns whether the machines contain the checkpoint now. */
-  private boolean load(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
-    // Set before `stopped` is read, so that after close() either isLoading() is true or nothing is
-    // loaded.
-    loading = true;
-    try {
-      if (stopped) {
-        return false;
-      }
-      return machines.restore(instance, time, checkpoint, trusted);
-    } catch (Throwable fault) {
-      MemoryAlarm.check(fault);
-      if (isDiscarding) {
-        logEndedCall(fault);
-        return false;
-      }
-      fail(
-          instance,
-          "the checkpoint of group "
-              + group
-              + " at instance "
-              + instance
-              + " was not loaded: "
-              + ExceptionText.quote(fault),
-          fault);
-      return false;
-    } finally {
-      loading = false;
-    }
+    queue.restore(instance, () -> runner.restore(instance, time, checkpoint, trusted));
   }
 
   /**
@@ -580,146 +337,17 @@ public final class Applier {
    * @param isTrusted whether the stored state may be used
    */
   public void resumeFeed(boolean isTrusted) throws IOException {
-    machines.resumeFeed(isTrusted);
+    runner.machines().resumeFeed(isTrusted);
   }
 
   /** Writes the feed for the next start, after the last value. Thread: apply loop. */
   public void keepFeed() throws IOException {
-    loading = true; // Keeps the data directory locked, as in load().
-    try {
-      if (!closed) {
-        machines.keepFeed();
-      }
-    } finally {
-      loading = false;
-    }
+    runner.keepFeed();
   }
 
   /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */
   public void covered(Caller caller) {
-    queue.addTask(
-        null,
-        () -> {
-          if (stopped) {
-            listener.lost(caller);
-          } else {
-            listener.covered(caller, Verdict.EXECUTE);
-          }
-        });
-  }
-
-  @NotInlined
-  private void apply(
-      long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
-    if (!stopped && instance != appliedUpTo + 1) {
-      fail(
-          instance,
-          "instance " + instance + " cannot be applied after instance " + appliedUpTo,
-          null);
-    }
-    if (stopped) {
-      reportLost(callers);
-      return;
-    }
-    try (ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0)) {
-      if (!execute(instance, value, time, verdicts, callers, large)) {
-        return;
-      }
-    }
-    tellWakeUp(instance, time);
-    runAwaited();
-  }
-
-  /** Executes a value, and reports its results. Returns false if the machines have stopped. */
-  private boolean execute(
-      long instance,
-      Value value,
-      long time,
-      List<Verdict> verdicts,
-      Callers callers,
-      ValueOutputs large) {
-    List<Entry> entries = value.entries();
-    @Nullable Object[] outputs = new @Nullable Object[0];
-    applying = callers;
-    try {
-      outputs = machines.execute(instance, time, value, verdicts, skips, large);
-    } catch (MachineFailedException failed) {
-      stopped = true;
-      MachineFailure failure = failed.failure(entries, verdicts);
-      if (isDiscarding) {
-        logEndedCall(failure.thrown());
-      } else {
-        listener.machineFailed(failure);
-      }
-      runAwaited();
-    } catch (StateMachines.ExecutionFailedException failure) {
-      fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
-    } catch (RuntimeException fault) {
-      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
-    }
-    if (stopped) {
-      feed().abandon();
-      reportLost(callers);
-      return false;
-    }
-    applying = null;
-    if (callers.claim()) {
-      answer(instance, callers, verdicts, outputs);
-    }
-    appliedUpTo = instance;
-    listener.applied(instance);
-    return true;
-  }
-
-  private void answer(
-      long instance, Callers callers, List<Verdict> verdicts, @Nullable Object[] outputs) {
-    for (int i = 0; i < callers.size(); i++) {
-      Caller caller = callers.at(i);
-      try {
-        if (caller != null) {
-          listener.answered(caller, verdicts.get(i), instance, outputs[i]);
-        }
-      } catch (RuntimeException | Error fault) {
-        callers.giveBack(i);
-        throw fault;
-      }
-    }
-  }
-
-  private void tellWakeUp(long instance, long time) {
-    long next = machines.wakeUpAt();
-    // A later time is told when the former one is over. The group then finds no machine due.
-    if (next < toldWakeUp || (time != 0 && toldWakeUp <= Timestamp.millis(time))) {
-      toldWakeUp = next;
-      listener.wakeUpAt(instance, next);
-    }
-  }
-
-  private void fail(long instance, String why, @Nullable Throwable fault) {
-    stopped = true;
-    listener.failed(instance, why, fault);
-    runAwaited();
-  }
-
-  private void reportLost(Callers callers) {
-    if (!callers.claim()) {
-      return;
-    }
-    for (int i = 0; i < callers.size(); i++) {
-      Caller caller = callers.at(i);
-      if (caller != null) {
-        listener.lost(caller);
-      }
-    }
-  }
-
-  private void runAwaited() {
-    while (!stopped && !awaited.isEmpty() && awaited.element().instance <= appliedUpTo) {
-      awaited.remove().then.run();
-    }
-    while (stopped && !awaited.isEmpty()) {
-      awaited.remove().otherwise.run();
-    }
+    queue.addTask(null, () -> runner.covered(caller, Verdict.EXECUTE));
   }
 
   /** Handles the instances of a backlog. Thread: apply loop. */
@@ -727,55 +355,50 @@ public final class Applier {
 
     @Override
     public int apply(BuiltInState state, long instance, Callers callers) throws IOException {
-      if (stopped) {
-        reportLost(callers);
+      if (runner.isStopped()) {
+        runner.reportLost(callers);
         return 0;
       }
       Value value = log.read(instance);
       List<Verdict> verdicts = state.execute(instance, value);
-      Applier.this.apply(instance, value, state.time(), verdicts, callers);
+      runner.apply(instance, value, state.time(), verdicts, callers);
       return value.bytes().length;
     }
 
     @Override
     public void failed(long instance, Callers callers, Throwable why) {
-      fail(instance, "instance " + instance + " cannot be applied from the log: " + why, why);
-      reportLost(callers);
+      runner.fail(
+          instance, "instance " + instance + " cannot be applied from the log: " + why, why);
+      runner.reportLost(callers);
     }
 
     @Override
     public void covered(Backlog.Waiting waiting) {
-      if (stopped) {
-        reportLost(waiting.callers());
-        return;
-      }
       if (!waiting.callers().claim()) {
         return;
       }
       for (int i = 0; i < waiting.callers().size(); i++) {
         Caller caller = waiting.callers().at(i);
         if (caller != null) {
-          listener.covered(caller, waiting.verdicts().get(i));
+          runner.covered(caller, waiting.verdicts().get(i));
         }
       }
     }
 
     @Override
     public void lost(Callers callers) {
-      stopped = true; // The machines lack this value, so no later value may be applied.
-      reportLost(callers);
-      runAwaited();
+      runner.lose(callers);
     }
   }
 
   /** Returns whether all machines support checkpoints. */
   public boolean hasCheckpoints() {
-    return machines.hasCheckpoints();
+    return runner.machines().hasCheckpoints();
   }
 
   /** Returns the first machines. Must be called before the first value is added. */
   public MachineSet firstMachines() {
-    return new MachineSet(machines, inOrderOfOptions);
+    return new MachineSet(runner.pipeline());
   }
 
   /**
@@ -784,7 +407,7 @@ public final class Applier {
    * be ahead of the log. Thread: any.
    */
   public long heldUpTo() {
-    return machines.heldUpTo();
+    return runner.machines().heldUpTo();
   }
 
   /** Returns a chosen instance beyond which no machine and no feed has come. Thread: any. */
@@ -794,7 +417,7 @@ public final class Applier {
 
   /** Returns the last applied instance. Thread: any. */
   public long appliedUpTo() {
-    return appliedUpTo;
+    return runner.appliedUpTo();
   }
 
   /** Returns the total size of all values that are not applied yet, in bytes. Thread: any. */
@@ -815,11 +438,11 @@ public final class Applier {
    * is being called. Thread: any.
    */
   public long blockedNanos() {
-    return machines.calls().blockedNanos();
+    return runner.machines().calls().blockedNanos();
   }
 
   /** Returns the id of the machine that was called last. Thread: any. */
   public int calledMachine() {
-    return machines.calls().calledMachine();
+    return runner.machines().calls().calledMachine();
   }
 }

@@ -2,10 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
-import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /**
  * The versions of a group at the instance that its machines have reached. It stops the machines of
@@ -16,15 +13,15 @@ import java.util.Set;
 final class ExecutedVersions {
 
   private final int group;
-  private final Set<Integer> machines;
+  private final List<Integer> machines;
   private final MachineVersions supported;
   private MachineVersions reached = MachineVersions.NONE;
 
-  /** Begins with version 0 for the machines of this node, which are given by their ids. */
-  ExecutedVersions(int group, Map<Integer, StateMachine> machines) {
+  /** Begins with version 0 for the machines of this node. */
+  ExecutedVersions(int group, List<StateMachine> machines) {
     this.group = group;
-    this.machines = machines.keySet();
-    this.supported = SupportedVersions.of(machines.values());
+    this.machines = machines.stream().map(StateMachine::machineId).sorted().toList();
+    this.supported = SupportedVersions.of(machines);
   }
 
   /** Returns the version in which a machine executes the present value. */

@@ -3,7 +3,6 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.machine.BuiltInState.Verdict;
-import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.machine.feed.ReceivedTable;
 import io.github.skywalker.proto.FeedStep;

@@ -9,7 +9,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /** Thrown if a call of a machine fails. The state of the machine is unknown from then on. */
-final class MachineFailedException extends StateMachines.ExecutionFailedException {
+final class MachineFailedException extends ExecutionFailedException {
   private static final long serialVersionUID = 1L;
 
   private final transient MachineFailure failure;

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
 import io.github.skywalker.util.ExceptionText;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Executes the values of a group on its machines, without a node. Not thread-safe. */
 public final class OfflineExecution {
 
-  private final StateMachines machines;
+  private final CommandPipeline machines;
   private final BuiltInState state;
   private Skips skips = Skips.NONE;
   private @Nullable MachineFailure failure;
@@ -39,13 +39,13 @@ public final class OfflineExecution {
       int group, List<StateMachine> all, BuiltInState state, @Nullable CheckpointSource checkpoint)
       throws IOException {
     this.machines =
-        new StateMachines(
+        new CommandPipeline(
             group, all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
     this.state = state;
     try {
       CheckpointSource source = checkpoint != null ? checkpoint : new OnlyRequests(null);
       machines.restore(state.executedUpTo(), state.time(), state.versions(), source, false);
-    } catch (StateMachines.ExecutionFailedException failed) {
+    } catch (ExecutionFailedException failed) {
       throw new IOException(failed.getMessage(), failed);
     }
   }
@@ -61,7 +61,7 @@ public final class OfflineExecution {
     List<BuiltInState.Verdict> verdicts = state.execute(instance, value);
     try {
       machines.execute(instance, state.time(), value, verdicts, skips);
-    } catch (StateMachines.ExecutionFailedException failed) {
+    } catch (ExecutionFailedException failed) {
       if (failed instanceof MachineFailedException call) {
         failure = call.failure(value.entries(), verdicts);
       }

@@ -214,8 +214,8 @@ class ApplierTest {
         }
       };
 
-  private final Applier.CaptureCallback callback =
-      new Applier.CaptureCallback() {
+  private final Captures.Callback callback =
+      new Captures.Callback() {
         @Override
         public void captured(Capture capture) {
           events.add("captured " + capture.instance());
@@ -617,9 +617,9 @@ class ApplierTest {
     applier = newApplier();
     assertEquals(2, applier.heldUpTo());
     decide(1);
-    applier.capture(1, callback);
+    applier.captures().checkpoint(1, callback);
     decide(2);
-    applier.capture(2, callback);
+    applier.captures().checkpoint(2, callback);
     run();
 
     assertEquals(
@@ -639,7 +639,7 @@ class ApplierTest {
     run();
     assertEquals(9, applier.heldUpTo());
     applier.restore(5, 0, source, false);
-    applier.capture(5, callback);
+    applier.captures().checkpoint(5, callback);
     run();
 
     assertEquals(5, applier.heldUpTo());

@@ -34,18 +34,18 @@ final class MachineFeedTest {
         @Override
         public void discardStoredState() {
           nanos += 7;
-          reportedNanos = machines.calls().blockedNanos();
+          reportedNanos = machines.machines().calls().blockedNanos();
         }
       };
 
-  private final StateMachines machines =
-      new StateMachines(
+  private final CommandPipeline machines =
+      new CommandPipeline(
           0, List.of(slow), new StoredResults(), new FeedState(null), () -> nanos, () -> false);
 
   @Test
   void discardingAStoredStateCountsAsACallOfTheMachine() throws Exception {
     var unused = machines.execute(1, 0, Value.NOOP, List.of(), Skips.NONE);
     assertEquals(7, reportedNanos);
-    assertEquals(0, machines.calls().blockedNanos());
+    assertEquals(0, machines.machines().calls().blockedNanos());
   }
 }

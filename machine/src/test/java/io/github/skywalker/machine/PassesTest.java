@@ -86,7 +86,7 @@ final class PassesTest {
   /** The machines of a group during one run of a process. */
   private final class Run {
     final FeedState feed;
-    final StateMachines machines;
+    final CommandPipeline machines;
     Skips skips = Skips.NONE;
     private long instance;
 
@@ -101,8 +101,8 @@ final class PassesTest {
                     throw new AssertionError(damage);
                   }));
       machines =
-          new StateMachines(1, List.of(machine), new StoredResults(), feed, () -> 0, () -> false);
-      machines.resumeFeed(true);
+          new CommandPipeline(1, List.of(machine), new StoredResults(), feed, () -> 0, () -> false);
+      machines.machines().resumeFeed(true);
     }
 
     Object[] execute(List<Entry> entries) throws Exception {
@@ -219,7 +219,7 @@ final class PassesTest {
     List<Entry> value =
         List.of(proposals(session, 1, 1), message(1), opening(), proposals(session, 1, 2));
     List<String> decided = decisions(first.execute(value));
-    first.machines.keepFeed();
+    first.machines.machines().keepFeed();
 
     Run second = new Run("node", machine);
     assertEquals(session, second.openSession());
@@ -254,7 +254,7 @@ final class PassesTest {
       decided.add(decisions(steady.execute(log.get(round))));
       assertEquals(decided.get(round), decisions(restarted.execute(log.get(round))));
       if (round % 40 == 39) {
-        restarted.machines.keepFeed();
+        restarted.machines.machines().keepFeed();
         restarted = new Run("restarted", restartedMachine);
         restarted.skips = skips;
         assertEquals(session, restarted.openSession());

@@ -84,7 +84,8 @@ final class WakeUpTest {
   }
 
   /** Executes one instance in each second; the machine has an entry in some of them. */
-  private static void run(StateMachines machines, long from, Set<Long> withEntry) throws Exception {
+  private static void run(CommandPipeline machines, long from, Set<Long> withEntry)
+      throws Exception {
     for (long instance = from; instance < 200; instance++) {
       Entry entry = new Entry(1, 1, instance, 1001, 0, new byte[1], 0, 1);
       boolean has = withEntry.contains(instance);
@@ -102,8 +103,8 @@ final class WakeUpTest {
   void aNewMachineIsCalledAtTheSameInstancesOnAllNodes() throws Exception {
     for (long restored : new long[] {40, 57}) {
       Job job = new Job();
-      StateMachines machines =
-          new StateMachines(
+      CommandPipeline machines =
+          new CommandPipeline(
               0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
       machines.restore(restored, NOW + restored * 1_000, new Used(Set.of()), true);
       run(machines, restored + 1, Set.of(90L));
@@ -114,8 +115,8 @@ final class WakeUpTest {
   @Test
   void aMachineThatWasUsedBeforeTheCheckpointIsCalled() throws Exception {
     Job job = new Job();
-    StateMachines machines =
-        new StateMachines(
+    CommandPipeline machines =
+        new CommandPipeline(
             0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
     machines.restore(10, NOW + 10_000, new Used(Set.of(1001)), true);
     run(machines, 11, Set.of());
@@ -126,8 +127,8 @@ final class WakeUpTest {
   void noMachineIsAskedAfterTheEnd() throws Exception {
     Job job = new Job();
     boolean[] stopped = new boolean[1];
-    StateMachines machines =
-        new StateMachines(
+    CommandPipeline machines =
+        new CommandPipeline(
             0,
             List.of(job),
             new StoredResults(),
@@ -202,8 +203,8 @@ final class WakeUpTest {
             throw new IllegalStateException("in wakeUp");
           }
         };
-    StateMachines machines =
-        new StateMachines(
+    CommandPipeline machines =
+        new CommandPipeline(
             0,
             List.of(machine),
             new StoredResults(),

@@ -48,16 +48,15 @@ final class AbandonedAttempt<T> {
    *
    * @param isPresent whether the reply belongs to the present attempt
    */
-  @Nullable T nodeWithOutput(T from, GroupReply reply, boolean isPresent) {
+  @Nullable T nodeWithOutput(T from, SessionReply reply, boolean isPresent) {
     boolean lacksOutput =
-        reply.getKind() == GroupReply.Kind.FORGOTTEN
-            || reply.getKind() == GroupReply.Kind.OUTPUT_LOST;
-    if (!lacksOutput || reply.getSequence() > upTo || from.equals(node)) {
+        reply.kind() == GroupReply.Kind.FORGOTTEN || reply.kind() == GroupReply.Kind.OUTPUT_LOST;
+    if (!lacksOutput || reply.sequence() > upTo || from.equals(node)) {
       return null;
     }
     if (isPresent) {
-      node = returnedFor == reply.getSequence() ? null : node;
-      returnedFor = reply.getSequence();
+      node = returnedFor == reply.sequence() ? null : node;
+      returnedFor = reply.sequence();
     }
     return node;
   }

@@ -2,6 +2,7 @@ package io.github.skywalker.network.requests;
 
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -133,23 +134,27 @@ final class Attempts<T> {
   }
 
   boolean isPresent(GroupReply reply) {
-    return node != null && reply.getAttempt() == id;
+    return isPresent(reply.getAttempt());
+  }
+
+  boolean isPresent(long attempt) {
+    return node != null && attempt == id;
+  }
+
+  void send(SessionRequest request) {
+    shared.destinations.send(Objects.requireNonNull(node), request);
   }
 
   void send(GroupRequest.Builder request) {
     shared.destinations.send(Objects.requireNonNull(node), request.build());
   }
 
-  void send(GroupRequest.Builder request, @Nullable ProposalCondition condition) {
-    if (condition == null) {
-      send(request);
-    } else {
-      shared.destinations.send(Objects.requireNonNull(node), request.build(), condition);
-    }
-  }
-
-  /** Notes a reply with a result. Returns whether it names a better node than the present one. */
-  boolean succeeded(T from, GroupReply reply, long now) {
+  /**
+   * Notes a reply with a result. Returns whether it names a better node than the present one.
+   *
+   * @param named the node that the reply names; null if it names none
+   */
+  boolean succeeded(T from, @Nullable Member named, long now) {
     long waited = Math.min(now - waitingSince, 2 * patienceNanos());
     // Shorter waits are those within a batch of replies. A slow machine must not delay the
     // repetitions in other groups.
@@ -166,7 +171,7 @@ final class Attempts<T> {
     if (!isAt(from)) {
       return false;
     }
-    T better = better(reply);
+    T better = find(named);
     preferred.put(group, better == null ? from : better);
     return better != null && !isAt(better);
   }
@@ -174,14 +179,14 @@ final class Attempts<T> {
   /** Ends the attempt because its node cannot serve the request now. */
   void refused(GroupReply reply, long now) {
     fail(reply.getDetail(), now);
-    T better = better(reply);
+    T better = find(Replies.better(reply));
     if (better != null) {
       preferred.put(group, better);
     }
   }
 
-  private @Nullable T better(GroupReply reply) {
-    return reply.hasBetter() ? shared.destinations.find(reply.getBetter()) : null;
+  private @Nullable T find(@Nullable Member named) {
+    return named == null ? null : shared.destinations.find(named);
   }
 
   /** Ends the attempt, and makes the next one avoid its node. */
@@ -242,8 +247,8 @@ final class Attempts<T> {
     return Math.min(MAX_PATIENCE_NANOS, patienceNanos() << doublings);
   }
 
-  static boolean answersProbe(GroupReply reply) {
-    return reply.getSequence() == PROBE_SEQUENCE;
+  static boolean answersProbe(long sequence) {
+    return sequence == PROBE_SEQUENCE;
   }
 
   /** Takes the answer to a probe. Returns whether the attempt has ended. */

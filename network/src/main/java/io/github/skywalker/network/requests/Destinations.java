@@ -24,9 +24,9 @@ public interface Destinations<T> {
   /** Sends a request, which may be lost. Must not call the router before it returns. */
   void send(T node, GroupRequest request);
 
-  /** Sends a single proposal. A replica in this process must repeat it only while it is wanted. */
-  default void send(T node, GroupRequest request, ProposalCondition condition) {
-    send(node, request);
+  /** Sends a request of a session, in order with the others. */
+  default void send(T node, SessionRequest request) {
+    send(node, request.message());
   }
 
   /**

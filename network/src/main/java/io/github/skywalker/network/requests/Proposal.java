@@ -1,18 +1,20 @@
 package io.github.skywalker.network.requests;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.proto.GroupReply;
-import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A proposal from the call of the user until its sequence number is used up. */
@@ -128,52 +130,42 @@ final class Proposal implements Runnable {
   }
 
   private boolean isPlain() {
-    return value != null
-        && how.condition().isEmpty()
-        && how.requestId().isEmpty()
-        && how.requiredVersion() == 0
-        && how.masterVersion().isEmpty();
+    return value != null && SessionRequest.allowsRun(how);
   }
 
-  /** Returns the request for consecutive proposals, which {@link #canFollow} the first one. */
-  static GroupRequest.Builder request(List<Proposal> run) {
-    GroupRequest.Builder request = run.get(0).request();
-    if (run.size() > 1) {
-      request.setKind(GroupRequest.Kind.PROPOSE_RUN).clearValue();
-      for (Proposal each : run) {
-        request.addValues(UnsafeByteOperations.unsafeWrap(Objects.requireNonNull(each.value)));
+  /** Returns the values of consecutive proposals; none for a cancellation. */
+  static List<ByteString> valuesOf(List<Proposal> run) {
+    List<ByteString> values = new ArrayList<>(run.size());
+    for (Proposal each : run) {
+      if (each.value != null) {
+        values.add(UnsafeByteOperations.unsafeWrap(each.value));
       }
     }
-    return request;
+    return values;
   }
 
-  /** Returns the request for the proposal or its cancellation. */
-  private GroupRequest.Builder request() {
-    GroupRequest.Builder request = GroupRequest.newBuilder().setSequence(sequence);
-    if (value == null) {
-      return request.setKind(GroupRequest.Kind.CANCEL);
+  /** Returns the options for the replica. The session watches the deadline itself. */
+  ProposeOptions sentOptions() {
+    if (value == null || (isPlain() && how.machineId().isEmpty())) {
+      return ProposeOptions.DEFAULT;
     }
-    how.requestId()
-        .ifPresent(id -> request.setRequestMillis(id.millis()).setRequestRandom(id.random()));
-    return request
-        .setKind(
-            how.requiredVersion() == 0
-                ? GroupRequest.Kind.PROPOSE
-                : GroupRequest.Kind.PROPOSE_IN_VERSION)
-        .setRequiredVersion(how.requiredVersion())
-        .setValue(UnsafeByteOperations.unsafeWrap(value))
-        .setMachine(how.machineId().orElse(0))
-        .setMasterVersion(how.masterVersion().orElse(0));
+    // As in a message, 0 stands for an absent option.
+    return new ProposeOptions(
+        how.machineId().orElse(0) == 0 ? OptionalInt.empty() : how.machineId(),
+        Optional.empty(),
+        how.masterVersion().orElse(0) == 0 ? OptionalLong.empty() : how.masterVersion(),
+        how.requestId(),
+        how.requiredVersion(),
+        how.condition());
   }
 
   /** Returns the result that a final reply stands for. */
-  ProposeResult resultOf(GroupReply reply, @Nullable Object output) {
+  ProposeResult resultOf(SessionReply reply, @Nullable Object output) {
 
-    return switch (reply.getKind()) {
+    return switch (reply.kind()) {
       case DONE ->
-          new ProposeResult(
-              Status.OK, reply.getInstance(), output, Optional.empty(), reply.getDetail());
-      case OUTPUT_LOST -> withoutOutput(reply.getInstance());
+          new ProposeResult(Status.OK, reply.number(), output, Optional.empty(), reply.detail());
+      case OUTPUT_LOST -> withoutOutput(reply.number());
       case CANCELLED ->
           Objects.requireNonNullElse(
               ifCancelled,

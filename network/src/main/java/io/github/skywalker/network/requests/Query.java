@@ -86,14 +86,14 @@ final class Query<T> {
   }
 
   void received(T from, GroupReply reply, @Nullable Object output, long now) {
-    if (Attempts.answersProbe(reply)) {
+    if (Attempts.answersProbe(reply.getSequence())) {
       if (attempts.endUnlessWorking(reply, now)) {
         isSent = false;
         tick(now);
       }
     } else if (reply.getKind() == GroupReply.Kind.DONE
         && (output instanceof byte[] || output instanceof HeldBytes)) {
-      var unused = attempts.succeeded(from, reply, now);
+      var unused = attempts.succeeded(from, Replies.better(reply), now);
       answer.complete(output);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
       fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));

@@ -3,6 +3,7 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,11 @@ public final class Replies {
   /** Whether a reply of the kind {@code RETRY} says that a bound of the node is reached. */
   static boolean isOverloaded(GroupReply reply) {
     return reply.getStatus().equals(Status.OVERLOADED.name());
+  }
+
+  /** Returns the node that a reply names for further requests; null if it names none. */
+  static @Nullable Member better(GroupReply reply) {
+    return reply.hasBetter() ? reply.getBetter() : null;
   }
 
   /** Returns the status of a refusal. */

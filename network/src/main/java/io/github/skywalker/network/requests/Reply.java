@@ -13,9 +13,19 @@ import org.jspecify.annotations.Nullable;
  * bytes, and are not in the message. Neither is a large output that waits as {@link HeldBytes}; it
  * is the only one.
  *
+ * @param sent the message; null if a replica of this node has passed the result directly
  * @param outputs one for each request that is answered; may be empty if all of them are null
  */
-public record Reply(GroupReply message, List<? extends @Nullable Object> outputs) {
+public record Reply(
+    SessionReply result, @Nullable GroupReply sent, List<? extends @Nullable Object> outputs) {
+
+  public Reply(GroupReply message, List<? extends @Nullable Object> outputs) {
+    this(SessionReply.of(message), message, outputs);
+  }
+
+  GroupReply message() {
+    return sent != null ? sent : result.message().build();
+  }
 
   /** Returns a reply that has arrived over the network. */
   public static Reply of(GroupReply message) {
@@ -51,8 +61,8 @@ public record Reply(GroupReply message, List<? extends @Nullable Object> outputs
 
   /** Returns the size of an output that is held, or has come over a connection; otherwise 0. */
   int outputBytes(int index) {
-    if (index < message.getOutputCount()) {
-      return message.getOutput(index).size();
+    if (sent != null && index < sent.getOutputCount()) {
+      return sent.getOutput(index).size();
     }
     return output(index) instanceof HeldBytes held ? held.length() : 0;
   }

@@ -91,7 +91,7 @@ public final class ReplyQueue {
   }
 
   private boolean mustFollow(GroupReply reply) {
-    return waiting.containsKey(reply.getSession()) && !Attempts.answersProbe(reply);
+    return waiting.containsKey(reply.getSession()) && !Attempts.answersProbe(reply.getSequence());
   }
 
   private void retry() {

@@ -387,8 +387,8 @@ public final class RequestRouter<T> implements RequestSender {
     Set<Session<T>> changed = new LinkedHashSet<>(2);
     Set<Queries<T>> answered = new LinkedHashSet<>(2);
     for (Reply reply : replies) {
-      Session<T> session = sessionsById.get(reply.message().getSession());
-      Query<T> query = session == null ? queries.get(reply.message().getSession()) : null;
+      Session<T> session = sessionsById.get(reply.result().session());
+      Query<T> query = session == null ? queries.get(reply.result().session()) : null;
       if (session != null) {
         session.received(from, reply, now);
         changed.add(session);

@@ -1,9 +1,9 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
-import io.github.skywalker.proto.GroupRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +193,8 @@ final class Session<T> {
         sendProposals(now);
       } else {
         enter(Phase.OPENING, phase == Phase.CLOSED ? random.nextLong() : id);
-        attempts.send(key.request(GroupRequest.Kind.OPEN).setAttempt(attempts.id()).setSession(id));
+        attempts.send(
+            new SessionRequest(key, attempts.id(), id, 0, 0, ProposeOptions.DEFAULT, List.of()));
       }
     }
   }
@@ -203,12 +204,14 @@ final class Session<T> {
     for (List<Proposal> run = nextRun(now); !run.isEmpty(); run = nextRun(now)) {
       Proposal first = run.get(0);
       attempts.send(
-          Proposal.request(run)
-              .setAttempt(attempts.id())
-              .setGroup(group)
-              .setSession(id)
-              .setAnsweredUpTo(answeredUpTo),
-          first.value == null ? null : ProposalCondition.of(first.how));
+          new SessionRequest(
+              GroupKey.of(group),
+              attempts.id(),
+              id,
+              first.sequence,
+              answeredUpTo,
+              first.sentOptions(),
+              Proposal.valuesOf(run)));
     }
   }
 
@@ -265,15 +268,14 @@ final class Session<T> {
   /* Replies. */
 
   void received(T from, Reply whole, long now) {
-    GroupReply reply = whole.message();
-    if (Attempts.answersProbe(reply)) {
-      if (attempts.endUnlessWorking(reply, now)) {
+    if (Attempts.answersProbe(whole.result().sequence())) {
+      if (attempts.endUnlessWorking(whole.message(), now)) {
         rewind();
       }
       return;
     }
-    switch (reply.getKind()) {
-      case OPENED -> opened(from, reply, now);
+    switch (whole.result().kind()) {
+      case OPENED -> opened(from, whole.result(), now);
       case DONE, OUTPUT_LOST, CANCELLED, FORGOTTEN, UNKNOWN -> answered(from, whole, now);
       case EXPIRED ->
           close(
@@ -282,25 +284,29 @@ final class Session<T> {
                   "the session with "
                       + key
                       + " has expired, so it is unknown whether the proposal was executed"));
-      case NO_GROUP -> {
-        if (!Replies.isDenial(reply)) {
-          end(
-              ProposeResult.of(Status.STOPPED, key + " was deleted"),
-              ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
-        } else if (denial == null && attempts.isPresent(reply)) {
-          denial = reply;
-          endIfDenied();
-        }
-      }
-      case REFUSED -> refused(reply, now);
-      case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> {
-        if (attempts.isPresent(reply) && !overflows(reply)) {
-          attempts.refused(reply, now);
-          rewind();
-          if (Replies.isHalted(reply)) {
-            halted(reply.getDetail(), now);
-          }
-        }
+      case NO_GROUP -> foundNoGroup(whole.message());
+      case REFUSED -> refused(whole.message(), now);
+      case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> retry(whole.message(), now);
+    }
+  }
+
+  private void foundNoGroup(GroupReply reply) {
+    if (!Replies.isDenial(reply)) {
+      end(
+          ProposeResult.of(Status.STOPPED, key + " was deleted"),
+          ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
+    } else if (denial == null && attempts.isPresent(reply)) {
+      denial = reply;
+      endIfDenied();
+    }
+  }
+
+  private void retry(GroupReply reply, long now) {
+    if (attempts.isPresent(reply) && !overflows(reply)) {
+      attempts.refused(reply, now);
+      rewind();
+      if (Replies.isHalted(reply)) {
+        halted(reply.getDetail(), now);
       }
     }
   }
@@ -337,12 +343,12 @@ final class Session<T> {
     unnumbered.clear();
   }
 
-  private void opened(T from, GroupReply reply, long now) {
+  private void opened(T from, SessionReply reply, long now) {
     if (phase != Phase.OPEN) {
-      var unused = attempts.succeeded(from, reply, now);
+      var unused = attempts.succeeded(from, reply.better(), now);
       attempts.end();
-      enter(Phase.OPEN, reply.getOpened());
-      group = reply.getGroup();
+      enter(Phase.OPEN, reply.number());
+      group = reply.group();
       answeredUpTo = 0;
       nextSequence = 1;
       repeatedUpTo = 0;
@@ -354,20 +360,20 @@ final class Session<T> {
   }
 
   private void answered(T from, Reply whole, long now) {
-    GroupReply reply = whole.message();
+    SessionReply reply = whole.result();
     Proposal oldest = oldest();
-    boolean isPresent = attempts.isPresent(reply);
-    if (oldest == null || reply.getSequence() > oldest.sequence) {
+    boolean isPresent = attempts.isPresent(reply.attempt());
+    if (oldest == null || reply.sequence() > oldest.sequence) {
       if (isPresent) { // An earlier reply is lost.
         rewind();
       }
       return;
     }
-    int count = Math.min(Runs.count(reply), MAX_WINDOW);
+    int count = Math.min(reply.count(), MAX_WINDOW);
     if (isPresent && overflowFrom == 0) {
       adaptWindow(reply, count);
     }
-    if (reply.getSequence() + count <= oldest.sequence) {
+    if (reply.sequence() + count <= oldest.sequence) {
       return;
     }
     T holder = abandoned.nodeWithOutput(from, reply, isPresent);
@@ -379,16 +385,16 @@ final class Session<T> {
       return;
     }
     ProposeResult result = null;
-    while (oldest != null && oldest.sequence < reply.getSequence() + count) {
+    while (oldest != null && oldest.sequence < reply.sequence() + count) {
       if (sent.poll() != null) {
         sentBytes -= oldest.bytes;
       } else {
         toRepeat.remove();
       }
-      int index = (int) (oldest.sequence - reply.getSequence());
+      int index = (int) (oldest.sequence - reply.sequence());
       outputs.answered(whole.outputBytes(index));
       Object output = whole.output(index);
-      if (result == null || reply.getKind() != GroupReply.Kind.DONE || result.output() != output) {
+      if (result == null || reply.kind() != GroupReply.Kind.DONE || result.output() != output) {
         result = oldest.resultOf(reply, output); // Executions without outputs share one result.
       }
       oldest.end(result);
@@ -397,19 +403,19 @@ final class Session<T> {
     }
     repliedAt = now;
     endIfDenied();
-    if (attempts.succeeded(from, reply, now)) {
+    if (attempts.succeeded(from, reply.better(), now)) {
       rewind();
     }
     continueAfterOverflow();
   }
 
   /** Doubles the window in each round trip, or halves it while the node is busy. */
-  private void adaptWindow(GroupReply reply, int count) {
-    if (!reply.getIsBusy()) {
+  private void adaptWindow(SessionReply reply, int count) {
+    if (!reply.isBusy()) {
       window = Math.min(MAX_WINDOW, window + count);
       return;
     }
-    if (reply.getSequence() > halvedUpTo) {
+    if (reply.sequence() > halvedUpTo) {
       halvedUpTo = nextSequence - 1;
       window = Math.min(window, sent.size()) / 2;
     }

@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Capture;
+import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.LifeView;
@@ -387,25 +388,28 @@ public final class CheckpointScheduler {
           marks.complete(directory);
           LastValueMark.write(disk, directory, lastChecksum);
         };
-    applier.capture(
-        replica.chosenUpTo(), // Later than the image only on a witness, which captures nothing.
-        new Applier.CaptureCallback() {
-          @Override
-          public void captured(Capture capture) {
-            Runnable write = () -> write(image, capture, completion, began, waiting);
-            if (life.get().keepsLog() && !spaceNeeded) {
-              hint.writeSoon();
-              loop.execute(() -> afterHint(image.instance(), clock.nanos() + PAUSE_NANOS, write));
-            } else {
-              write.run();
-            }
-          }
+    applier
+        .captures()
+        .checkpoint(
+            replica.chosenUpTo(), // Later than the image only on a witness, which captures nothing.
+            new Captures.Callback() {
+              @Override
+              public void captured(Capture capture) {
+                Runnable write = () -> write(image, capture, completion, began, waiting);
+                if (life.get().keepsLog() && !spaceNeeded) {
+                  hint.writeSoon();
+                  loop.execute(
+                      () -> afterHint(image.instance(), clock.nanos() + PAUSE_NANOS, write));
+                } else {
+                  write.run();
+                }
+              }
 
-          @Override
-          public void failed(Throwable why) {
-            loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
-          }
-        });
+              @Override
+              public void failed(Throwable why) {
+                loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
+              }
+            });
   }
 
   /**
@@ -452,7 +456,7 @@ public final class CheckpointScheduler {
 
               @Override
               public void failed(Throwable why) {
-                applier.callFailed(why);
+                applier.captures().callFailed(why);
                 loop.execute(() -> CheckpointScheduler.this.failed(waiting, image.instance(), why));
               }
             })

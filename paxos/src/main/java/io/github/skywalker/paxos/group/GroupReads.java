@@ -94,7 +94,7 @@ public final class GroupReads {
         if (rest != null) {
           jobs.add(new CapturedReads.Job(read, rest));
         } else if (read.thrown != null) {
-          applier.callFailed(read.thrown);
+          applier.captures().callFailed(read.thrown);
         }
       }
       if (hasFunctions) {

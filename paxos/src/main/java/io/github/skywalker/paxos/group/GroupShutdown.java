@@ -225,7 +225,7 @@ public final class GroupShutdown {
     CompletableFuture<Void> free =
         passed
             .thenCompose(nothing -> lane.overtaken())
-            .thenCompose(nothing -> applier.capturesClosed());
+            .thenCompose(nothing -> applier.captures().allClosed());
     applier.inOrder(
         () -> {
           lastTask.run();

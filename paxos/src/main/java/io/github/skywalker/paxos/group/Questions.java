@@ -6,6 +6,7 @@ import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Captures;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.ExceptionText;
@@ -28,7 +29,7 @@ record Questions(GroupContext context, Applier applier) {
 
   /** Thread: apply loop. */
   private Reading<byte[]> ask(QueryMachine machine, byte[] question) {
-    Optional<CapturedQuery> captured = call(() -> applier.captureQuery(machine, question));
+    Optional<CapturedQuery> captured = call(() -> applier.captures().query(machine, question));
     if (captured.isEmpty()) {
       return new Reading<>(() -> call(() -> machine.query(question)), null);
     }
@@ -55,10 +56,10 @@ record Questions(GroupContext context, Applier applier) {
   }
 
   private NodeException notAnswered(Status status, Throwable failed) {
-    applier.callFailed(failed);
+    applier.captures().callFailed(failed);
     NodeException why =
         new NodeException(
-            Applier.concernsState(failed) ? Status.UNAVAILABLE : status,
+            Captures.concernsState(failed) ? Status.UNAVAILABLE : status,
             "The machine of group "
                 + context.options().id()
                 + " has not answered the query: "

@@ -65,7 +65,7 @@ final class StateCapture {
       comparison.compare(
           options.id(),
           instance,
-          applier.captureDigests(),
+          applier.captures().digests(),
           source(applier, dispute.decision().round()));
     } catch (IOException | RuntimeException | Error fault) {
       MemoryAlarm.check(fault);

@@ -74,7 +74,7 @@ record BrokenBuild(String name, String file, String text, String replacement) {
   static final BrokenBuild REPLAY_THROWS =
       new BrokenBuild(
           "replay throws",
-          "machine/src/main/java/io/github/skywalker/machine/StateMachines.java",
+          "machine/src/main/java/io/github/skywalker/machine/CommandPipeline.java",
           "FeedPass.withoutSteps(commands)",
           "commands.spans().stream().anyMatch(span -> span.step().sequence() == 0)"
               + " ? null : FeedPass.withoutSteps(commands)");

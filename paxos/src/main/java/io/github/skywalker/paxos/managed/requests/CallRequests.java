@@ -147,8 +147,8 @@ final class CallRequests {
                             ? failure.toString()
                             : String.valueOf(failure.getMessage())));
               }
-              attempts.answered(request, 1);
+              attempts.answered(request.getAttempt(), 1);
             });
-    attempts.begun(request);
+    attempts.begun(request.getAttempt(), 1);
   }
 }

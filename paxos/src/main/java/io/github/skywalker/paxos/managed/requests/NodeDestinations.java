@@ -7,11 +7,11 @@ import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Reply;
-import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.requests.RequestServer.LastRefusal;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReply;
@@ -19,7 +19,6 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.util.RunLoop;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -41,18 +40,13 @@ final class NodeDestinations implements Destinations<Integer> {
   private final Batcher<Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
 
-  /** The conditions of the proposals that wait for this node's own replicas. */
-  private final IdentityHashMap<GroupRequest, ProposalCondition> conditions =
-      new IdentityHashMap<>();
+  /** The requests to this node's own replicas. */
+  private final Batcher<Consumer<LastRefusal>> ownRequests;
 
   private int turn;
 
   private final LocalRequester local =
       new LocalRequester() {
-        @Override
-        public @Nullable ProposalCondition conditionOf(GroupRequest request) {
-          return conditions.get(request);
-        }
 
         @Override
         public boolean isClient() {
@@ -61,12 +55,11 @@ final class NodeDestinations implements Destinations<Integer> {
 
         @Override
         public void reply(GroupReply reply) {
-          reply(reply, List.of());
+          reply(new Reply(reply, List.of()));
         }
 
         @Override
-        public void reply(GroupReply reply, List<? extends @Nullable Object> outputs) {
-          Reply whole = new Reply(reply, outputs);
+        public void reply(Reply whole) {
           whole.retain();
           ownReplies.add(whole);
         }
@@ -91,6 +84,7 @@ final class NodeDestinations implements Destinations<Integer> {
     this.view = view;
     this.server = server;
     this.ownReplies = new Batcher<>(loop, receiver);
+    this.ownRequests = new Batcher<>(loop, NodeDestinations::serveAll);
   }
 
   @Override
@@ -120,39 +114,38 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, GroupRequest request) {
-    for (GroupRequest each : Runs.fit(request, view.hasFormat4(), maxValueBytes)) {
-      queue(node, each);
+    GroupReply refusal =
+        Replies.tooLarge(request, maxValueBytes, "half of NodeOptions.maxFrameBytes");
+    if (refusal != null) {
+      local.reply(refusal);
+    } else if (node == self) {
+      ownRequests.add(last -> server.serve(local, request, last));
+    } else {
+      requests
+          .computeIfAbsent(node, to -> new Batcher<>(loop, all -> sendAll(to, all)))
+          .add(request);
     }
   }
 
   @Override
-  public void send(Integer node, GroupRequest request, ProposalCondition condition) {
-    if (node == self) {
-      conditions.put(request, condition);
-    }
-    send(node, request);
-  }
-
-  private void queue(int node, GroupRequest request) {
-    GroupReply refusal =
-        Replies.tooLarge(request, maxValueBytes, "half of NodeOptions.maxFrameBytes");
-    if (refusal != null) {
-      conditions.remove(request);
-      local.reply(refusal);
+  public void send(Integer node, SessionRequest request) {
+    boolean isTooLarge = request.hasLargerValue(maxValueBytes);
+    if (request.count() > 1 && (isTooLarge || !view.hasFormat4())) {
+      request.divide().forEach(single -> send(node, single));
+    } else if (node == self && !isTooLarge) {
+      ownRequests.add(last -> server.serve(local, request, last));
     } else {
-      requests.computeIfAbsent(node, to -> new Batcher<>(loop, all -> send(to, all))).add(request);
+      send(node, request.message());
     }
   }
 
-  private void send(int node, List<GroupRequest> all) {
-    if (node == self) {
-      server.received(local, all);
-      if (!conditions.isEmpty()) {
-        all.forEach(conditions::remove);
-      }
-    } else {
-      Batches.split(all, part -> network.sendEncoded(node, encode(part), false));
-    }
+  private static void serveAll(List<Consumer<LastRefusal>> all) {
+    LastRefusal last = new LastRefusal();
+    all.forEach(request -> request.accept(last));
+  }
+
+  private void sendAll(int node, List<GroupRequest> all) {
+    Batches.split(all, part -> network.sendEncoded(node, encode(part), false));
   }
 
   /** Copies the values, because a message can wait for its connection until after the timeout. */
@@ -164,6 +157,7 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void detachValues() {
+    ownRequests.flush();
     requests.values().forEach(Batcher::flush);
   }
 

@@ -174,7 +174,11 @@ public final class NodeRouters {
       router.received(node, replies);
     }
     if (index == 0) {
-      replies.forEach(reply -> watches.received(node, reply.message()));
+      for (Reply reply : replies) {
+        if (reply.sent() != null) {
+          watches.received(node, reply.sent());
+        }
+      }
     }
     replies.forEach(Reply::release);
   }

@@ -1,8 +1,6 @@
 package io.github.skywalker.paxos.managed.requests;
 
-import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReply;
-import io.github.skywalker.proto.GroupRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,13 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 final class OpenAttempts {
   private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
 
-  void begun(GroupRequest request) {
-    count(request.getAttempt(), Runs.count(request));
+  void begun(long attempt, int singleRequests) {
+    count(attempt, singleRequests);
   }
 
   /** Call it after the reply, so that the answer to a later probe cannot overtake the reply. */
-  void answered(GroupRequest request, int singleRequests) {
-    count(request.getAttempt(), -singleRequests);
+  void answered(long attempt, int singleRequests) {
+    count(attempt, -singleRequests);
   }
 
   /** Counts a reply that waits for its connection, until {@link #sent}. */

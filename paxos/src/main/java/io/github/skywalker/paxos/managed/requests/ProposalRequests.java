@@ -1,16 +1,16 @@
 package io.github.skywalker.paxos.managed.requests;
 
-import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
-import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Requester;
-import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.network.requests.SessionReply;
+import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
@@ -44,179 +44,155 @@ final class ProposalRequests {
     this.attempts = attempts;
   }
 
-  /** Proposes all values of a run, or none. Returns whether it has. */
-  boolean proposeRun(Requester from, GroupRequest run) {
-    CatalogGroup row = targets.find(from, run);
-    Group group = row == null ? null : view.local(row.getId());
-    if (row == null
-        || group == null
-        || !view.serves(row.getId())
-        || targets.isFutile(run, row, group)) {
-      return false;
-    }
+  /**
+   * Queues a request at a replica that serves it.
+   *
+   * @param refused gets the refusal of a single request, before its sender does
+   * @return false if the request is a run that cannot be queued whole. None of it is queued then.
+   * @throws IllegalArgumentException if the options do not suit the group
+   */
+  @NotInlined
+  boolean propose(
+      Requester from,
+      SessionRequest request,
+      CatalogGroup row,
+      Group group,
+      Consumer<GroupReply> refused) {
     long since = clock.nanos();
-    boolean isAccepted =
-        view.hasFormat4()
-            && run.getSequence() >= 1
-            && run.getMasterVersion() == 0
-            && run.getRequestMillis() == 0
-            && run.getRequiredVersion() == 0
-            && group
-                .proposals()
-                .proposeRun(
-                    new SessionStep(
-                        run.getSession(),
-                        run.getSequence(),
-                        run.getAnsweredUpTo(),
-                        run.getMachine()),
-                    run.getValuesList(),
-                    result -> answerRun(from, run, row, group, result, since));
-    if (isAccepted) {
-      attempts.begun(run);
+    ProposeCallback answer =
+        result -> {
+          answer(from, request, row, group, result, since, refused);
+          attempts.answered(request.attempt(), request.count());
+        };
+    if (request.count() > 1) {
+      int machine = request.how().machineId().orElse(0);
+      SessionStep first =
+          new SessionStep(request.session(), request.sequence(), request.answeredUpTo(), machine);
+      if (!view.hasFormat4()
+          || !SessionRequest.allowsRun(request.how())
+          || !group.proposals().proposeRun(first, request.values(), answer)) {
+        return false;
+      }
+    } else if (refusesVersion(from, request, group, refused)) {
+      return true;
+    } else {
+      group
+          .proposals()
+          .proposeInSession(
+              request.session(),
+              request.sequence(),
+              request.sequence() == 0 ? from.owner() : request.answeredUpTo(),
+              request.values().isEmpty() ? null : request.values().get(0),
+              request.how(),
+              answer);
     }
-    return isAccepted;
+    attempts.begun(request.attempt(), request.count());
+    return true;
+  }
+
+  /** A repetition would delay the later proposals of the session. Rule U5. */
+  private static boolean refusesVersion(
+      Requester from, SessionRequest request, Group group, Consumer<GroupReply> refused) {
+    String notReached =
+        request.how().requiredVersion() == 0
+            ? null
+            : group.versions().lastingRefusal(request.how());
+    if (notReached != null) {
+      GroupReply reply = Replies.refusal(request.message(), Status.UNAVAILABLE, notReached);
+      refused.accept(reply);
+      from.reply(reply);
+    }
+    return notReached != null;
   }
 
   @NotInlined
-  private void answerRun(
+  private void answer(
       Requester to,
-      GroupRequest run,
-      CatalogGroup row,
-      Group group,
-      ProposeResult result,
-      long since) {
-    if (result.output() instanceof RunResults results) {
-      answerRun(to, run, group, results.all(), result.detail(), group.proposals().isBusy(since));
-    } else {
-      Runs.divide(run)
-          .forEach(each -> answerProposal(to, each, row, group, result, since, failure -> {}));
-    }
-    attempts.answered(run, Runs.count(run));
-  }
-
-  /** Sends the results of a run, with one reply for those that differ only in their outputs. */
-  private void answerRun(
-      Requester to,
-      GroupRequest run,
-      Group group,
-      List<SessionResult> results,
-      String detail,
-      boolean isBusy) {
-    int next = 0;
-    while (next < results.size()) {
-      List<@Nullable Object> outputs = CommonReply.outputs(results, next, sender.maxOutputBytes);
-      GroupReply.Builder reply =
-          replyOf(run, results.get(next), detail)
-              .setSequence(run.getSequence() + next)
-              .setFurther(outputs.size() - 1)
-              .setIsBusy(isBusy);
-      sender.send(to, ResultSender.masterOf(group), reply.setGroup(group.id()), outputs);
-      next += outputs.size();
-    }
-  }
-
-  private void answerProposal(
-      Requester to,
-      GroupRequest request,
+      SessionRequest request,
       CatalogGroup row,
       Group group,
       ProposeResult result,
       long since,
       Consumer<GroupReply> refused) {
-    if (result.output() instanceof SessionResult outcome) {
-      GroupReply.Builder reply =
-          replyOf(request, outcome, result.detail())
-              .setGroup(group.id())
-              .setIsBusy(group.proposals().isBusy(since));
-      sender.send(
-          to, ResultSender.masterOf(group), reply, Collections.singletonList(outcome.output()));
-      return;
+    if (result.output() instanceof RunResults results) {
+      send(to, request, group, results.all(), result.detail(), since);
+    } else if (result.output() instanceof SessionResult outcome) {
+      send(
+          to,
+          request,
+          group,
+          Collections.nCopies(request.count(), outcome),
+          result.detail(),
+          since);
+    } else {
+      for (SessionRequest single : request.divide()) {
+        GroupReply reply = refusal(single.message(), row, result);
+        if (request.count() == 1) {
+          refused.accept(reply);
+        }
+        to.reply(reply);
+      }
     }
+  }
+
+  private GroupReply refusal(GroupRequest request, CatalogGroup row, ProposeResult result) {
     GroupReply reply =
         result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
             ? Replies.refusal(request, result.status(), result.detail())
             : targets.retry(request, row, result.detail());
-    if (result.status() == Status.OVERLOADED) {
-      reply = reply.toBuilder().setStatus(Status.OVERLOADED.name()).build();
-    }
-    refused.accept(reply);
-    to.reply(reply);
+    return result.status() == Status.OVERLOADED
+        ? reply.toBuilder().setStatus(Status.OVERLOADED.name()).build()
+        : reply;
   }
 
-  /** Opens a session, or proposes or cancels one value in it. */
-  void propose(
-      Requester from,
-      GroupRequest request,
-      CatalogGroup row,
+  /** Sends the results of a request, with one reply for those that differ only in their outputs. */
+  private void send(
+      Requester to,
+      SessionRequest request,
       Group group,
-      Consumer<GroupReply> refused) {
-    String notReached =
-        request.getRequiredVersion() == 0
-            ? null
-            : group.versions().lastingRefusal(optionsOf(request));
-    // A repetition would delay the later proposals of the session. Rule U5.
-    if (notReached != null) {
-      GroupReply reply = Replies.refusal(request, Status.UNAVAILABLE, notReached);
-      refused.accept(reply);
-      from.reply(reply);
-      return;
+      List<SessionResult> results,
+      String detail,
+      long since) {
+    boolean isBusy = group.proposals().isBusy(since);
+    int next = 0;
+    while (next < results.size()) {
+      SessionResult first = results.get(next);
+      List<@Nullable Object> outputs = CommonReply.outputs(results, next, sender.maxOutputBytes);
+      SessionReply reply =
+          new SessionReply(
+              kindOf(first),
+              group.id(),
+              request.attempt(),
+              request.session(),
+              request.sequence() + next,
+              outputs.size(),
+              first.number(),
+              switch (first.kind()) {
+                case EXECUTED -> detail;
+                case EARLY -> "an earlier proposal is missing";
+                default -> "";
+              },
+              isBusy,
+              null);
+      if (to instanceof LocalRequester local) {
+        local.reply(new Reply(reply, null, outputs));
+      } else {
+        sender.send(to, ResultSender.masterOf(group), reply.message(), outputs);
+      }
+      next += outputs.size();
     }
-    boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
-    boolean proposes =
-        request.getKind() == GroupRequest.Kind.PROPOSE
-            || request.getKind() == GroupRequest.Kind.PROPOSE_IN_VERSION;
-    if (opens ? request.getSequence() != 0 : request.getSequence() < 1) {
-      throw new IllegalArgumentException(Replies.INVALID_KIND);
-    }
-    long since = clock.nanos();
-    group
-        .proposals()
-        .proposeInSession(
-            request.getSession(),
-            request.getSequence(),
-            opens ? from.owner() : request.getAnsweredUpTo(),
-            proposes ? request.getValue() : null,
-            proposes ? optionsOf(from, request) : ProposeOptions.DEFAULT,
-            result -> {
-              answerProposal(from, request, row, group, result, since, refused);
-              attempts.answered(request, 1);
-            });
-    attempts.begun(request);
   }
 
-  private static ProposeOptions optionsOf(Requester from, GroupRequest request) {
-    ProposalCondition condition =
-        from instanceof LocalRequester local ? local.conditionOf(request) : null;
-    return condition == null ? optionsOf(request) : optionsOf(request).withCondition(condition);
-  }
-
-  private static ProposeOptions optionsOf(GroupRequest request) {
-    ProposeOptions how = ProposeOptions.DEFAULT;
-    how = request.getMachine() == 0 ? how : how.withMachine(request.getMachine());
-    how = request.getMasterVersion() == 0 ? how : how.withMasterVersion(request.getMasterVersion());
-    how =
-        request.getRequiredVersion() == 0
-            ? how
-            : how.withRequiredVersion(request.getRequiredVersion());
-    return request.getRequestMillis() == 0
-        ? how
-        : how.withRequestId(new RequestId(request.getRequestMillis(), request.getRequestRandom()));
-  }
-
-  private static GroupReply.Builder replyOf(
-      GroupRequest request, SessionResult outcome, String detail) {
-    return switch (outcome.kind()) {
-      case OPENED -> Replies.to(request, GroupReply.Kind.OPENED).setOpened(outcome.number());
-      case EXECUTED ->
-          Replies.to(request, GroupReply.Kind.DONE).setInstance(outcome.number()).setDetail(detail);
-      case OUTPUT_LOST ->
-          Replies.to(request, GroupReply.Kind.OUTPUT_LOST).setInstance(outcome.number());
-      case CANCELLED -> Replies.to(request, GroupReply.Kind.CANCELLED);
-      case UNKNOWN -> Replies.to(request, GroupReply.Kind.UNKNOWN);
-      case FORGOTTEN -> Replies.to(request, GroupReply.Kind.FORGOTTEN);
-      case EXPIRED -> Replies.to(request, GroupReply.Kind.EXPIRED);
-      case EARLY ->
-          Replies.to(request, GroupReply.Kind.RETRY).setDetail("an earlier proposal is missing");
+  private static GroupReply.Kind kindOf(SessionResult result) {
+    return switch (result.kind()) {
+      case OPENED -> GroupReply.Kind.OPENED;
+      case EXECUTED -> GroupReply.Kind.DONE;
+      case OUTPUT_LOST -> GroupReply.Kind.OUTPUT_LOST;
+      case CANCELLED -> GroupReply.Kind.CANCELLED;
+      case UNKNOWN -> GroupReply.Kind.UNKNOWN;
+      case FORGOTTEN -> GroupReply.Kind.FORGOTTEN;
+      case EXPIRED -> GroupReply.Kind.EXPIRED;
+      case EARLY -> GroupReply.Kind.RETRY;
     };
   }
 }

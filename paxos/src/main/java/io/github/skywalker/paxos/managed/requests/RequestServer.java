@@ -7,6 +7,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
@@ -40,12 +41,6 @@ public final class RequestServer {
 
   /** Serves a request to a group that works on this node. */
   private interface GroupHandler {
-    void serve(
-        Requester from, GroupRequest request, CatalogGroup row, Group group, LastRefusal refusal);
-  }
-
-  /** The same for a request whose refusal does not affect later ones. */
-  private interface CallHandler {
     void serve(Requester from, GroupRequest request, CatalogGroup row, Group group);
   }
 
@@ -53,7 +48,7 @@ public final class RequestServer {
    * The last refusal among requests that have arrived together. The later proposals of its session
    * would only fill the log.
    */
-  private static final class LastRefusal implements Consumer<GroupReply> {
+  static final class LastRefusal implements Consumer<GroupReply> {
     volatile @Nullable GroupReply reply;
 
     @Override
@@ -93,8 +88,7 @@ public final class RequestServer {
   /** A new kind of request does not compile without a row here. */
   private Handler handlerOf(GroupRequest.Kind kind) {
     return switch (kind) {
-      case OPEN, PROPOSE, PROPOSE_IN_VERSION, CANCEL -> inGroup(proposals::propose);
-      case PROPOSE_RUN -> this::serveRun;
+      case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL -> this::serveSession;
       case QUERY, QUERY_MACHINE -> callInGroup(calls::query);
       case FEED_CALL -> either(MessageRequests::isFor, calls::callReceiver, calls::callFeed);
       case CREATE_GROUP -> callInGroup(calls::createGroup);
@@ -115,34 +109,75 @@ public final class RequestServer {
   }
 
   @NotInlined
-  private void serve(Requester from, GroupRequest request, LastRefusal refusal) {
+  void serve(Requester from, GroupRequest request, LastRefusal refusal) {
     requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
   }
 
-  private void serveRun(Requester from, GroupRequest run, LastRefusal refusal) {
-    if (!Runs.isRun(run)) {
-      refuseKind(from, run);
-    } else if (refusal.reply != null || !proposals.proposeRun(from, run)) {
-      Runs.divide(run).forEach(single -> serve(from, single, refusal));
+  private void serveSession(Requester from, GroupRequest message, LastRefusal refusal) {
+    if (message.getKind() == GroupRequest.Kind.PROPOSE_RUN && !Runs.isRun(message)) {
+      refuseKind(from, message);
+      return;
     }
+    SessionRequest request;
+    try {
+      request = SessionRequest.of(message);
+    } catch (IllegalArgumentException invalid) {
+      Runs.fit(message, false, 0).forEach(single -> refuseInvalid(from, single, invalid));
+      return;
+    }
+    serve(from, request, refusal);
+  }
+
+  /** Queues a request of a session. If that fails, each of its proposals gets its own answer. */
+  @NotInlined
+  void serve(Requester from, SessionRequest request, LastRefusal refusal) {
+    CatalogGroup row = targets.find(request.group(), !from.isClient());
+    Group group = row == null ? null : view.local(row.getId());
+    boolean isServed =
+        refusal.reply == null
+            && row != null
+            && group != null
+            && view.serves(row.getId())
+            && !targets.lacksMajority(row, group);
+    if (isServed && queue(from, request, requireNonNull(row), requireNonNull(group), refusal)) {
+      return;
+    }
+    for (SessionRequest single : request.divide()) {
+      serveInGroup(
+          (sender, message, itsRow, itsGroup) -> queue(sender, single, itsRow, itsGroup, refusal),
+          from,
+          single.message(),
+          refusal);
+    }
+  }
+
+  /** Returns false if the request is a run that must be divided. */
+  private boolean queue(
+      Requester from, SessionRequest request, CatalogGroup row, Group group, LastRefusal refusal) {
+    try {
+      return proposals.propose(from, request, row, group, refusal);
+    } catch (IllegalArgumentException invalid) {
+      request.divide().forEach(single -> refuseInvalid(from, single.message(), invalid));
+      return true;
+    }
+  }
+
+  private static void refuseInvalid(
+      Requester from, GroupRequest request, IllegalArgumentException invalid) {
+    from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
   }
 
   private static void refuseKind(Requester from, GroupRequest request) {
     from.reply(Replies.refusal(request, Status.CONFLICT, Replies.INVALID_KIND));
   }
 
-  private Handler either(Predicate<GroupRequest> isFirst, CallHandler first, CallHandler second) {
+  private Handler either(Predicate<GroupRequest> isFirst, GroupHandler first, GroupHandler second) {
     return callInGroup(
         (from, request, row, group) ->
             (isFirst.test(request) ? first : second).serve(from, request, row, group));
   }
 
-  private Handler callInGroup(CallHandler handler) {
-    return inGroup(
-        (from, request, row, group, refusal) -> handler.serve(from, request, row, group));
-  }
-
-  private Handler inGroup(GroupHandler handler) {
+  private Handler callInGroup(GroupHandler handler) {
     return (from, request, refusal) -> serveInGroup(handler, from, request, refusal);
   }
 
@@ -166,9 +201,9 @@ public final class RequestServer {
       refuse(from, targets.retry(request, row, why), refusal);
     } else {
       try {
-        handler.serve(from, request, row, group, refusal);
+        handler.serve(from, request, row, group);
       } catch (IllegalArgumentException invalid) {
-        from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
+        refuseInvalid(from, request, invalid);
       }
     }
   }

@@ -33,8 +33,12 @@ final class RequestTargets {
 
   /** Whether a request would only take the places of other groups until its timeout. Rule Q10. */
   boolean isFutile(GroupRequest request, CatalogGroup row, Group group) {
-    if (request.getConsistency().equals(ReadConsistency.LOCAL.name())
-        || view.reachesMajority(group)) {
+    return !request.getConsistency().equals(ReadConsistency.LOCAL.name())
+        && lacksMajority(row, group);
+  }
+
+  boolean lacksMajority(CatalogGroup row, Group group) {
+    if (view.reachesMajority(group)) {
       return false;
     }
     int leader = view.leader(row);
@@ -42,15 +46,17 @@ final class RequestTargets {
   }
 
   @Nullable CatalogGroup find(Requester from, GroupRequest request) {
-    CatalogGroup row =
-        request.getName().isEmpty()
-            ? view.catalog().group(request.getGroup())
-            : view.catalog().group(request.getName());
     boolean mayAsk =
         request.getKind() == GroupRequest.Kind.CREATE_GROUP
             || request.getKind() == GroupRequest.Kind.FEED_CALL
             || request.getKind() == GroupRequest.Kind.PROBE;
-    return row != null && row.getId() == Catalog.GROUP && from.isClient() && !mayAsk ? null : row;
+    return find(GroupKey.of(request), mayAsk || !from.isClient());
+  }
+
+  @Nullable CatalogGroup find(GroupKey key, boolean mayBeCatalog) {
+    CatalogGroup row =
+        key.hasId() ? view.catalog().group(key.id()) : view.catalog().group(key.name());
+    return row != null && row.getId() == Catalog.GROUP && !mayBeCatalog ? null : row;
   }
 
   /**

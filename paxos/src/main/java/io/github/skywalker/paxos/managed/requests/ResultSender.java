@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.requests;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.OutgoingReply;
+import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -36,7 +37,7 @@ final class ResultSender {
   void send(
       Requester to, int best, GroupReply.Builder reply, List<? extends @Nullable Object> outputs) {
     if (to instanceof LocalRequester local) {
-      local.reply(reply.build(), outputs);
+      local.reply(new Reply(reply.build(), outputs));
       return;
     }
     if (best != view.self() && view.isUp(best)) {

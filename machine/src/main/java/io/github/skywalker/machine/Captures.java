@@ -1,0 +1,137 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.CapturedQuery;
+import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.UnavailableStateException;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.MemoryAlarm;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Captures the state of a group's machines for checkpoints, digests and queries. */
+public final class Captures {
+
+  /** Receives the result of {@link #checkpoint}. Thread: apply loop. */
+  public interface Callback {
+
+    /** Called with the captured state, which the receiver must close. */
+    void captured(Capture capture);
+
+    /** Called if the state could not be captured. */
+    void failed(Throwable why);
+  }
+
+  private final MachineRunner runner;
+  private final ApplyQueue queue;
+  private final Executor loop;
+  private final CapturedStates captured = new CapturedStates(this::callFailed);
+
+  Captures(MachineRunner runner, ApplyQueue queue, Executor loop) {
+    this.runner = runner;
+    this.queue = queue;
+    this.loop = loop;
+  }
+
+  /**
+   * Captures the state of all machines at one instance: after all values that were added before,
+   * and before all values that are added later.
+   *
+   * @param instance the last added instance. Must not be below {@link Applier#heldUpTo}, because a
+   *     machine would then capture a later state.
+   */
+  public void checkpoint(long instance, Callback then) {
+    queue.addTask(
+        null,
+        () -> {
+          if (runner.isStopped()
+              || runner.appliedUpTo() != instance
+              || runner.machines().heldUpTo() > instance) {
+            then.failed(new IOException("The state machines are not at instance " + instance));
+            return;
+          }
+          Capture capture;
+          try {
+            capture = runner.pipeline().capture(instance);
+          } catch (IOException | RuntimeException | Error fault) {
+            MemoryAlarm.check(fault);
+            callFailed(fault);
+            then.failed(fault);
+            return;
+          }
+          if (runner
+              .isStopped()) { // The node may have closed the loop that would write the capture.
+            try (capture) {
+              then.failed(new IOException("The state machines have stopped"));
+            }
+            return;
+          }
+          captured.add(capture);
+          then.captured(capture);
+        });
+  }
+
+  /**
+   * Captures the state of the machines that offer digests, after the last applied instance. The
+   * caller must close each captured state. Thread: apply loop, between two values.
+   *
+   * @return the captured states by machine id; empty if a machine is ahead of the instance
+   */
+  public SortedMap<Integer, StateDigest> digests() throws IOException {
+    SortedMap<Integer, StateDigest> digests;
+    try {
+      digests = runner.machines().captureDigests(runner.appliedUpTo());
+    } catch (IOException | RuntimeException thrown) {
+      callFailed(thrown);
+      throw thrown;
+    }
+    if (runner.isStopped()) { // The node may have closed the loop that would compute them.
+      digests.values().forEach(StateDigest::close);
+      digests.clear();
+    }
+    digests.replaceAll((machine, digest) -> captured.add(digest));
+    return digests;
+  }
+
+  /** See {@link QueryMachine#captureQuery}. The caller closes the result. Thread: apply loop. */
+  public Optional<CapturedQuery> query(QueryMachine machine, byte[] question) throws Exception {
+    // The node may have closed the loop that would answer it.
+    return runner.isStopped()
+        ? Optional.empty()
+        : machine.captureQuery(question).map(captured::add);
+  }
+
+  /**
+   * Takes the exception of a call that changes no state: a read, a digest or a snapshot. Stops the
+   * machines if it {@link #concernsState}. Thread: any.
+   */
+  public void callFailed(Throwable thrown) {
+    if (runner.isStopped() || !concernsState(thrown)) {
+      return;
+    }
+    StateMachines called = runner.machines();
+    loop.execute(
+        () -> {
+          if (!runner.isStopped() && runner.machines() == called) {
+            runner.fail(
+                runner.appliedUpTo() + 1,
+                "a machine cannot read its state: " + ExceptionText.quote(thrown),
+                thrown);
+          }
+        });
+  }
+
+  /** Returns a future that completes when all captured states are closed. Thread: any. */
+  public CompletableFuture<Void> allClosed() {
+    return captured.closed();
+  }
+
+  /** Returns whether an exception of a machine concerns the state of this replica as a whole. */
+  public static boolean concernsState(Throwable thrown) {
+    return DamagedStateException.isCauseOf(thrown) || UnavailableStateException.isCauseOf(thrown);
+  }
+}

@@ -1,0 +1,234 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.NotInlined;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the commands of each chosen value through all stages to the machines: wake-ups, skips, the
+ * feed, sessions and request ids. It owns the tables of these stages, which belong to the same
+ * instance as the machines.
+ *
+ * <p>Thread: apply loop.
+ */
+final class CommandPipeline {
+
+  private final int group;
+  private final StateMachines machines;
+  private final MachineFeed feed;
+  private final WakeUps wakeUps;
+  private final RequestTable requests;
+
+  private final SessionTable sessions;
+
+  private final ExecutedVersions versions;
+
+  /** The era of the last value or checkpoint; see {@link Timestamp}. */
+  private int era;
+
+  /**
+   * Asks each machine for the last instance that it has executed.
+   *
+   * @param stopped whether no machine may be called any more; checked before each call
+   */
+  CommandPipeline(
+      int group,
+      List<StateMachine> all,
+      StoredResults results,
+      FeedState feedState,
+      Clock clock,
+      BooleanSupplier stopped) {
+    boolean interruptedBefore = Thread.currentThread().isInterrupted();
+    this.group = group;
+    this.machines = new StateMachines(group, all, feedState, clock, stopped);
+    this.feed = machines.feed();
+    this.requests = new RequestTable(results);
+    this.sessions = new SessionTable(results);
+    this.versions = new ExecutedVersions(group, all);
+    this.wakeUps = new WakeUps(machines);
+    if (!interruptedBefore) {
+      // A machine may have interrupted the thread, which must not affect later calls.
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  /** Thread: any. */
+  StateMachines machines() {
+    return machines;
+  }
+
+  /** See {@link WakeUps#wakeUpAt}. */
+  long wakeUpAt() {
+    return wakeUps.wakeUpAt();
+  }
+
+  /** Like the other {@code execute}, for a value whose large outputs nobody needs. */
+  @Nullable Object[] execute(
+      long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
+      throws ExecutionFailedException {
+    try (ValueOutputs unwanted = new ValueOutputs(SpillStore.onHeap(), false)) {
+      return execute(instance, timestamp, value, verdicts, skips, unwanted);
+    }
+  }
+
+  /**
+   * Wakes the machines that are due, and executes the entries of one value.
+   *
+   * @param timestamp the {@link Timestamp} of the group; 0 if it has none
+   * @param verdicts the verdict for each entry
+   * @param skips the commands that are not executed
+   * @param large takes the large outputs, which the result then has as {@link HeldBytes}
+   * @return the output for each entry; null if no machine has executed it, and a {@link
+   *     FirstResult} if it belongs to a request that is not executed again
+   */
+  @NotInlined
+  @Nullable Object[] execute(
+      long instance,
+      long timestamp,
+      Value value,
+      List<Verdict> verdicts,
+      Skips skips,
+      ValueOutputs large)
+      throws ExecutionFailedException {
+    long time = Timestamp.millis(timestamp);
+    if (Timestamp.era(timestamp) != era) {
+      era = Timestamp.era(timestamp);
+      requests.timeWasReset(time);
+    }
+    Instant now = Instant.ofEpochMilli(time);
+    feed.begin(instance, versions, value.marks());
+    List<StateMachine> woken = wakeUps.begin(instance, now);
+    sessions.expire(time);
+    MachineVersions next = versions.after(value.entries(), verdicts);
+    versions.requireSupported(next);
+
+    Commands commands = Commands.of(value.entries(), verdicts);
+    BitSet skipped = new BitSet(0);
+    skips.mark(instance, commands.verdicts(), skipped);
+    boolean hasSteps = noteWrapped(value.entries(), verdicts);
+    if (hasSteps && feed.contains(instance)) {
+      commands = FeedPass.withoutSteps(commands);
+      hasSteps = false;
+    }
+    @Nullable Object[] outputs;
+    try (FeedPass messages = hasSteps ? new FeedPass(feed.state, commands) : null) {
+      var pass =
+          new MachinePass(
+              group,
+              instance,
+              now,
+              value.marks(),
+              skipped,
+              messages,
+              large,
+              machines,
+              versions,
+              requests);
+      outputs =
+          executeInSessions(
+              instance, time, messages == null ? commands : messages.due, pass, large);
+      if (messages != null && !machines.areStopped()) {
+        messages.finish(outputs);
+      }
+    }
+
+    versions.set(next); // A higher version applies from the next instance on. Rule U1.
+    if (!machines.areStopped()) {
+      wakeUps.end(instance, woken);
+      wakeUps.findNext(instance, time);
+      feed.end(instance, time, versions, machines.used());
+    }
+    return commands.byEntry(outputs, value.entries().size());
+  }
+
+  /**
+   * Notes the machines in the entries of sessions and of the feed as used. Returns whether a value
+   * has steps of the feed.
+   */
+  private boolean noteWrapped(List<Entry> entries, List<Verdict> verdicts) {
+    boolean hasSteps = false;
+    int noted = -1;
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      boolean isStep = entry.machine() == Entry.FEED;
+      if ((isStep || entry.isOfSession()) && verdicts.get(i) == Verdict.EXECUTE) {
+        int target = entry.targetMachine();
+        if (target != noted) {
+          machines.noteUsed(target); // Also for a repetition, as checkpoints record it.
+        }
+        noted = target;
+        hasSteps |= isStep;
+      }
+    }
+    return hasSteps;
+  }
+
+  @NotInlined
+  private @Nullable Object[] executeInSessions(
+      long instance, long time, Commands commands, MachinePass last, ValueOutputs large)
+      throws ExecutionFailedException {
+    if (commands.spans().isEmpty()) {
+      return last.execute(commands);
+    }
+    SessionTable.Pass pass = sessions.new Pass(instance, time, commands);
+    return pass.finish(last.execute(pass.due), large, id -> !machines.hasExecuted(id, instance));
+  }
+
+  /** Captures the state of all machines and tables. */
+  Capture capture(long instance) throws IOException {
+    try {
+      byte[] open = sessions.encode();
+      return Capture.of(
+          instance,
+          machines.all(),
+          requests.isEmpty() && open.length == 0 ? null : requests.copy(open),
+          feed.state.capture(),
+          machines.calls()::begin);
+    } finally {
+      machines.calls().end();
+    }
+  }
+
+  /**
+   * Loads a checkpoint into the machines. If {@code trusted}, skips those that have already
+   * executed its instance.
+   *
+   * @param timestamp the time of the group at that instance, as for {@link #execute}
+   * @param trusted see {@link Applier#restore}
+   * @return false if no machine may be called any more, and a machine has not loaded the checkpoint
+   */
+  boolean restore(long instance, long timestamp, CheckpointSource checkpoint, boolean trusted)
+      throws IOException, ExecutionFailedException {
+    return restore(instance, timestamp, checkpoint.versions(), checkpoint, trusted);
+  }
+
+  /** Like the other {@code restore}, for a caller that knows the versions at that instance. */
+  boolean restore(
+      long instance,
+      long timestamp,
+      MachineVersions reached,
+      CheckpointSource checkpoint,
+      boolean trusted)
+      throws IOException, ExecutionFailedException {
+    versions.requireSupported(reached);
+    versions.set(reached);
+    era = Timestamp.era(timestamp);
+    sessions.restore(requests.restore(checkpoint.requests()));
+    feed.restore(instance, checkpoint, versions, trusted);
+    if (!machines.restore(instance, checkpoint, trusted)) {
+      return false;
+    }
+    wakeUps.findNext(instance, Timestamp.millis(timestamp));
+    return true;
+  }
+}

@@ -1,0 +1,152 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.util.NotInlined;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last stage of the {@link CommandPipeline} for one value. It drops repeated request ids, and
+ * passes the other commands to their machines. Thread: apply loop.
+ *
+ * @param skipped the indexes of the commands that an operator has skipped. Rule K3.
+ * @param messages the messages and replies of the value; null if it has no steps of the feed
+ * @param large takes the large outputs
+ */
+record MachinePass(
+    int group,
+    long instance,
+    Instant now,
+    Marks marks,
+    BitSet skipped,
+    @Nullable FeedPass messages,
+    ValueOutputs large,
+    StateMachines machines,
+    ExecutedVersions versions,
+    RequestTable requests) {
+
+  /** Executes the commands that are due, and returns the output of each command. */
+  @NotInlined
+  @Nullable Object[] execute(Commands commands) throws ExecutionFailedException {
+    List<Entry> entries = commands.entries();
+    @Nullable Object[] outputs = new @Nullable Object[entries.size()];
+    boolean[] isDue = new boolean[entries.size()];
+    for (int i = 0; i < isDue.length; i++) {
+      int machine = entries.get(i).machine();
+      boolean isBuiltIn =
+          machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS || machine == Entry.SKIP;
+      isDue[i] = commands.verdicts().get(i) == Verdict.EXECUTE && !isBuiltIn;
+    }
+    for (int i = 0; i < isDue.length; i++) {
+      if (isDue[i] && !machines.areStopped()) {
+        executeFrom(i, entries, isDue, outputs);
+      }
+    }
+    return outputs;
+  }
+
+  /**
+   * Executes all due entries that have the same machine as the first due entry. One call passes all
+   * of them, so that a machine that stores its own state can store the instance together with it.
+   */
+  @NotInlined
+  private void executeFrom(
+      int first, List<Entry> entries, boolean[] isDue, @Nullable Object[] outputs)
+      throws ExecutionFailedException {
+    int id = entries.get(first).machine();
+    StateMachine machine = machines.forCommand(id, instance);
+    long time = now.toEpochMilli();
+    int[] indexes = new int[entries.size() - first];
+    int count = 0;
+    // The requests that are executed now, with the index of their entry, and repeated entries.
+    Map<RequestId, Integer> requested = new TreeMap<>();
+    Map<Integer, RequestId> repeated = new TreeMap<>();
+    for (int i = first; i < isDue.length; i++) {
+      Entry entry = entries.get(i);
+      if (!isDue[i] || entry.machine() != id) {
+        continue;
+      }
+      isDue[i] = false;
+      RequestId request = entry.request();
+      if (skipped.get(i)) {
+        outputs[i] = FirstResult.SKIPPED;
+      } else if (request != null) {
+        outputs[i] = requests.find(request, time);
+      }
+      if (outputs[i] != null) {
+        continue;
+      }
+      if (request != null && requested.putIfAbsent(request, i) != null) {
+        repeated.put(i, request);
+      } else {
+        indexes[count++] = i;
+      }
+    }
+    boolean isNew = !machines.hasExecuted(id, instance);
+    List<Execution> executions = count == 0 ? List.of() : executions(id, entries, indexes, count);
+    if (isNew && count > 0) {
+      call(machine, executions, indexes, outputs);
+    }
+    requested.forEach((request, i) -> requests.add(request, time, instance, outputs[i], isNew));
+    repeated.forEach((i, request) -> outputs[i] = requests.find(request, time));
+  }
+
+  private List<Execution> executions(int id, List<Entry> entries, int[] indexes, int count) {
+    List<Execution> executions = new ArrayList<>(count);
+    Payloads payloads = new Payloads();
+    int version = versions.of(id);
+    Effects effects = machines.feed().effectsOf(id);
+    for (int position = 0; position < count; position++) {
+      int i = indexes[position];
+      Entry entry = entries.get(i);
+      executions.add(
+          new Execution(
+              group,
+              instance,
+              entry.node(),
+              payloads.of(entry),
+              now,
+              version,
+              marks.isDiskFull(),
+              effects,
+              messages == null ? Optional.empty() : messages.sender(i),
+              messages == null ? Optional.empty() : messages.reply(i)));
+    }
+    return executions;
+  }
+
+  private void call(
+      StateMachine machine, List<Execution> executions, int[] indexes, @Nullable Object[] outputs)
+      throws MachineFailedException {
+    @Nullable Object[] results;
+    try {
+      results =
+          machines
+              .calls()
+              .execute(
+                  machine,
+                  instance,
+                  executions,
+                  (position, output) -> hold(indexes[position], output));
+    } catch (MachineFailedException failed) {
+      throw failed.inValue(position -> indexes[position]);
+    }
+    for (int position = 0; position < results.length; position++) {
+      outputs[indexes[position]] = results[position];
+    }
+  }
+
+  private @Nullable Object hold(int command, @Nullable Object output) {
+    return messages != null && messages.takes(command, output) ? null : large.hold(output);
+  }
+}

@@ -1,0 +1,390 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
+import java.io.IOException;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the present machines of a group: executes values and loads checkpoints in the order of the
+ * calls, and reports the results. It stops at the first failure, and then reports values as lost.
+ *
+ * <p>Thread: apply loop, unless a method says otherwise.
+ */
+final class MachineRunner {
+
+  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
+
+  /**
+   * A task that waits for an instance.
+   *
+   * @param otherwise runs instead if the instance will not be applied
+   */
+  private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
+
+  private final int group;
+  private final Executor loop;
+  private volatile CommandPipeline pipeline;
+  private final SpillStore outputStore;
+
+  private final ApplyListener listener;
+
+  private volatile long appliedUpTo;
+
+  private volatile Skips skips = Skips.NONE;
+
+  /** The time that was last passed to {@link ApplyListener#wakeUpAt}. */
+  private long toldWakeUp = Long.MAX_VALUE;
+
+  /** Set when a machine has failed or the runner is closed. No machine is called from then on. */
+  private volatile boolean stopped;
+
+  private volatile boolean closed;
+
+  /** Whether the state will be deleted, so that a failure of the running call does not count. */
+  private volatile boolean isDiscarding;
+
+  /** Whether the machines may be loading a checkpoint. */
+  private volatile boolean loading;
+
+  /** The callers that wait for the value that is being applied; null if there is none. */
+  private volatile @Nullable Callers applying;
+
+  /** The tasks that wait for an instance, the lowest one first. */
+  private final PriorityQueue<AwaitedInstance> awaited =
+      new PriorityQueue<>((a, b) -> Long.compare(a.instance, b.instance));
+
+  /**
+   * Creates the runner of the first machines.
+   *
+   * @param first gets the condition under which no machine may be called any more
+   */
+  MachineRunner(
+      int group,
+      Executor loop,
+      Function<BooleanSupplier, CommandPipeline> first,
+      SpillStore outputStore,
+      ApplyListener listener) {
+    this.group = group;
+    this.loop = loop;
+    this.outputStore = outputStore;
+    this.listener = listener;
+    this.pipeline = first.apply(this::isStopped);
+  }
+
+  /** Thread: any. */
+  CommandPipeline pipeline() {
+    return pipeline;
+  }
+
+  /** Thread: any. */
+  StateMachines machines() {
+    return pipeline.machines();
+  }
+
+  private FeedState feed() {
+    return machines().feed().state;
+  }
+
+  /** Thread: any. */
+  long appliedUpTo() {
+    return appliedUpTo;
+  }
+
+  /** Thread: any. */
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /** Thread: any. */
+  boolean isLoading() {
+    return loading;
+  }
+
+  /** Thread: any. */
+  Skips skips() {
+    return skips;
+  }
+
+  /** Thread: any. */
+  void skip(Skips known) {
+    skips = known;
+  }
+
+  /* Values. */
+
+  @NotInlined
+  void apply(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+    if (!stopped && instance != appliedUpTo + 1) {
+      fail(
+          instance,
+          "instance " + instance + " cannot be applied after instance " + appliedUpTo,
+          null);
+    }
+    if (stopped) {
+      reportLost(callers);
+      return;
+    }
+    try (ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0)) {
+      if (!execute(instance, value, time, verdicts, callers, large)) {
+        return;
+      }
+    }
+    tellWakeUp(instance, time);
+    runAwaited();
+  }
+
+  /** Executes a value, and reports its results. Returns false if the machines have stopped. */
+  private boolean execute(
+      long instance,
+      Value value,
+      long time,
+      List<Verdict> verdicts,
+      Callers callers,
+      ValueOutputs large) {
+    List<Entry> entries = value.entries();
+    @Nullable Object[] outputs = new @Nullable Object[0];
+    applying = callers;
+    try {
+      outputs = pipeline.execute(instance, time, value, verdicts, skips, large);
+    } catch (MachineFailedException failed) {
+      stopped = true;
+      MachineFailure failure = failed.failure(entries, verdicts);
+      if (isDiscarding) {
+        logEndedCall(failure.thrown());
+      } else {
+        listener.machineFailed(failure);
+      }
+      runAwaited();
+    } catch (ExecutionFailedException failure) {
+      fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
+    } catch (RuntimeException fault) {
+      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
+    }
+    if (stopped) {
+      feed().abandon();
+      reportLost(callers);
+      return false;
+    }
+    applying = null;
+    if (callers.claim()) {
+      answer(instance, callers, verdicts, outputs);
+    }
+    appliedUpTo = instance;
+    listener.applied(instance);
+    return true;
+  }
+
+  private void answer(
+      long instance, Callers callers, List<Verdict> verdicts, @Nullable Object[] outputs) {
+    for (int i = 0; i < callers.size(); i++) {
+      Caller caller = callers.at(i);
+      try {
+        if (caller != null) {
+          listener.answered(caller, verdicts.get(i), instance, outputs[i]);
+        }
+      } catch (RuntimeException | Error fault) {
+        callers.giveBack(i);
+        throw fault;
+      }
+    }
+  }
+
+  private void tellWakeUp(long instance, long time) {
+    long next = pipeline.wakeUpAt();
+    // A later time is told when the former one is over. The group then finds no machine due.
+    if (next < toldWakeUp || (time != 0 && toldWakeUp <= Timestamp.millis(time))) {
+      toldWakeUp = next;
+      listener.wakeUpAt(instance, next);
+    }
+  }
+
+  void fail(long instance, String why, @Nullable Throwable fault) {
+    stopped = true;
+    listener.failed(instance, why, fault);
+    runAwaited();
+  }
+
+  void reportLost(Callers callers) {
+    if (!callers.claim()) {
+      return;
+    }
+    for (int i = 0; i < callers.size(); i++) {
+      Caller caller = callers.at(i);
+      if (caller != null) {
+        listener.lost(caller);
+      }
+    }
+  }
+
+  /** Stops, because the machines lack a value, so that no later one may be applied. */
+  void lose(Callers callers) {
+    stopped = true;
+    reportLost(callers);
+    runAwaited();
+  }
+
+  /** See {@link Applier#whenApplied}. */
+  void await(long instance, Runnable then, Runnable otherwise) {
+    awaited.add(new AwaitedInstance(instance, then, otherwise));
+    runAwaited();
+  }
+
+  private void runAwaited() {
+    while (!stopped && !awaited.isEmpty() && awaited.element().instance <= appliedUpTo) {
+      awaited.remove().then.run();
+    }
+    while (stopped && !awaited.isEmpty()) {
+      awaited.remove().otherwise.run();
+    }
+  }
+
+  /* Checkpoints. */
+
+  /** See {@link Applier#restore}. */
+  void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    if (load(instance, time, checkpoint, trusted)) {
+      appliedUpTo = instance;
+      listener.restored(instance);
+      tellWakeUp(instance, time);
+      runAwaited();
+    }
+  }
+
+  /** Returns whether the machines contain the checkpoint now. */
+  private boolean load(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    // Set before `stopped` is read, so that after close() either isLoading() is true or nothing is
+    // loaded.
+    loading = true;
+    try {
+      if (stopped) {
+        return false;
+      }
+      return pipeline.restore(instance, time, checkpoint, trusted);
+    } catch (Throwable fault) {
+      MemoryAlarm.check(fault);
+      if (isDiscarding) {
+        logEndedCall(fault);
+        return false;
+      }
+      fail(
+          instance,
+          "the checkpoint of group "
+              + group
+              + " at instance "
+              + instance
+              + " was not loaded: "
+              + ExceptionText.quote(fault),
+          fault);
+      return false;
+    } finally {
+      loading = false;
+    }
+  }
+
+  /** Reports a caller as covered by the last checkpoint. */
+  void covered(Caller caller, Verdict verdict) {
+    if (stopped) {
+      listener.lost(caller);
+    } else {
+      listener.covered(caller, verdict);
+    }
+  }
+
+  /** Writes the feed for the next start, after the last value. */
+  void keepFeed() throws IOException {
+    loading = true; // Keeps the data directory locked, as in load().
+    try {
+      if (!closed) {
+        machines().keepFeed();
+      }
+    } finally {
+      loading = false;
+    }
+  }
+
+  /* The end of the machines, and their replacement. */
+
+  /** Thread: any. */
+  void stop() {
+    stopped = true;
+    loop.execute(this::runAwaited);
+  }
+
+  /** Stops for good, and reports the value that is being applied as lost. Thread: any. */
+  void close() {
+    closed = true;
+    stopped = true;
+    Callers present = applying;
+    if (present != null) {
+      reportLost(present);
+    }
+  }
+
+  /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
+  void announceDiscard() {
+    isDiscarding = true;
+    for (StateMachine machine : machines().inOrderOfOptions()) {
+      try {
+        if (machine.storesOwnState()) {
+          machine.beforeDiscard();
+        }
+      } catch (RuntimeException | Error fault) {
+        MemoryAlarm.check(fault);
+        logger.error(
+            "Group {}: beforeDiscard of the machine {} has failed.",
+            group,
+            machine.getClass().getName(),
+            fault);
+      }
+    }
+  }
+
+  private void logEndedCall(@Nullable Throwable fault) {
+    logger.info(
+        "Group {}: a call of a machine has failed before the deletion of its state: {}",
+        group,
+        fault == null ? "its result is wrong" : ExceptionText.quote(fault));
+  }
+
+  /**
+   * Deletes the events and messages of stopped machines.
+   *
+   * @param ofMachines whether the machines also delete the state that they have stored
+   */
+  void discardState(boolean ofMachines) throws IOException {
+    Invariant.check(stopped, "The state of running machines is deleted");
+    for (StateMachine machine : machines().inOrderOfOptions()) {
+      if (ofMachines && machine.storesOwnState()) {
+        machine.discardStoredState();
+      }
+    }
+    feed().clear();
+  }
+
+  /** See {@link Applier#restart}. */
+  void restart(CommandPipeline next, BooleanSupplier mayRun) {
+    pipeline = next;
+    feed().clear();
+    isDiscarding = false;
+    appliedUpTo = 0;
+    toldWakeUp = Long.MAX_VALUE;
+    stopped = false; // Before the checks, so that a concurrent stop is not lost.
+    if (closed || !mayRun.getAsBoolean()) {
+      stopped = true;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.Member;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of consecutive single requests of a session, without their outputs. It becomes a
+ * message only at a socket.
+ *
+ * @param sequence the number of the first request
+ * @param number the id of an opened session, or the instance in which the proposals were executed
+ * @param isBusy whether the sender should keep fewer proposals in progress. Rule Q17.
+ * @param better the node to which further requests should go; null for the one that answers
+ */
+public record SessionReply(
+    GroupReply.Kind kind,
+    int group,
+    long attempt,
+    long session,
+    long sequence,
+    int count,
+    long number,
+    String detail,
+    boolean isBusy,
+    @Nullable Member better) {
+
+  static SessionReply of(GroupReply message) {
+    return new SessionReply(
+        message.getKind(),
+        message.getGroup(),
+        message.getAttempt(),
+        message.getSession(),
+        message.getSequence(),
+        Runs.count(message),
+        message.getKind() == GroupReply.Kind.OPENED ? message.getOpened() : message.getInstance(),
+        message.getDetail(),
+        message.getIsBusy(),
+        Replies.better(message));
+  }
+
+  /** Begins the message. Its sender adds the outputs and the better node. */
+  public GroupReply.Builder message() {
+    GroupReply.Builder message =
+        GroupReply.newBuilder()
+            .setKind(kind)
+            .setGroup(group)
+            .setAttempt(attempt)
+            .setSession(session)
+            .setSequence(sequence)
+            .setFurther(count - 1)
+            .setDetail(detail)
+            .setIsBusy(isBusy);
+    return kind == GroupReply.Kind.OPENED ? message.setOpened(number) : message.setInstance(number);
+  }
+}

@@ -1,0 +1,137 @@
+package io.github.skywalker.network.requests;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * A request of a session, from the {@link Session} to the queue of a replica. It becomes a message
+ * only at a socket, or for a refusal.
+ *
+ * @param sequence the number of the first value; 0 to open the session
+ * @param how the options of all values. A message does not carry the timeout and the condition.
+ * @param values consecutive proposals, see {@link Runs}; empty to open the session, or to cancel a
+ *     proposal
+ */
+public record SessionRequest(
+    GroupKey group,
+    long attempt,
+    long session,
+    long sequence,
+    long answeredUpTo,
+    ProposeOptions how,
+    List<ByteString> values) {
+
+  /**
+   * Reads a message of one of the kinds that {@link #message} writes.
+   *
+   * @throws IllegalArgumentException if its sequence number or its options are invalid
+   */
+  public static SessionRequest of(GroupRequest message) {
+    boolean opens = message.getKind() == GroupRequest.Kind.OPEN;
+    if (opens ? message.getSequence() != 0 : message.getSequence() < 1) {
+      throw new IllegalArgumentException(Replies.INVALID_KIND);
+    }
+    List<ByteString> values =
+        switch (message.getKind()) {
+          case PROPOSE, PROPOSE_IN_VERSION -> List.of(message.getValue());
+          case PROPOSE_RUN -> message.getValuesList();
+          default -> List.of();
+        };
+    return new SessionRequest(
+        GroupKey.of(message),
+        message.getAttempt(),
+        message.getSession(),
+        message.getSequence(),
+        message.getAnsweredUpTo(),
+        values.isEmpty() ? ProposeOptions.DEFAULT : optionsOf(message),
+        values);
+  }
+
+  private static ProposeOptions optionsOf(GroupRequest message) {
+    ProposeOptions how = ProposeOptions.DEFAULT;
+    how = message.getMachine() == 0 ? how : how.withMachine(message.getMachine());
+    how = message.getMasterVersion() == 0 ? how : how.withMasterVersion(message.getMasterVersion());
+    how =
+        message.getRequiredVersion() == 0
+            ? how
+            : how.withRequiredVersion(message.getRequiredVersion());
+    return message.getRequestMillis() == 0
+        ? how
+        : how.withRequestId(new RequestId(message.getRequestMillis(), message.getRequestRandom()));
+  }
+
+  /** Whether proposals with these options can share a request and an entry of the log. */
+  public static boolean allowsRun(ProposeOptions how) {
+    return how.condition().isEmpty()
+        && how.requestId().isEmpty()
+        && how.requiredVersion() == 0
+        && how.masterVersion().isEmpty();
+  }
+
+  /** Returns the number of single requests that this one stands for. */
+  public int count() {
+    return Math.max(1, values.size());
+  }
+
+  /** Returns the single requests that this one stands for. */
+  public List<SessionRequest> divide() {
+    if (count() == 1) {
+      return List.of(this);
+    }
+    return IntStream.range(0, count())
+        .mapToObj(
+            i ->
+                new SessionRequest(
+                    group,
+                    attempt,
+                    session,
+                    sequence + i,
+                    answeredUpTo,
+                    how,
+                    List.of(values.get(i))))
+        .toList();
+  }
+
+  /** Returns whether a value has more bytes than a limit. */
+  public boolean hasLargerValue(int maxBytes) {
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i).size() > maxBytes) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public GroupRequest message() {
+    GroupRequest.Builder message =
+        group
+            .request(kind())
+            .setAttempt(attempt)
+            .setSession(session)
+            .setSequence(sequence)
+            .setAnsweredUpTo(answeredUpTo)
+            .setRequiredVersion(how.requiredVersion())
+            .setMachine(how.machineId().orElse(0))
+            .setMasterVersion(how.masterVersion().orElse(0));
+    how.requestId()
+        .ifPresent(id -> message.setRequestMillis(id.millis()).setRequestRandom(id.random()));
+    return (values.size() == 1 ? message.setValue(values.get(0)) : message.addAllValues(values))
+        .build();
+  }
+
+  private GroupRequest.Kind kind() {
+    if (values.isEmpty()) {
+      return sequence == 0 ? GroupRequest.Kind.OPEN : GroupRequest.Kind.CANCEL;
+    }
+    if (values.size() > 1) {
+      return GroupRequest.Kind.PROPOSE_RUN;
+    }
+    return how.requiredVersion() == 0
+        ? GroupRequest.Kind.PROPOSE
+        : GroupRequest.Kind.PROPOSE_IN_VERSION;
+  }
+}
