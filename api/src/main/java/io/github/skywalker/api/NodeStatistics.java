@@ -26,6 +26,7 @@ import java.util.TreeMap;
  *     {@link NodeReport} from another node
  * @param feeds the change feeds and messages of the open groups
  * @param repairs the replicas that have replaced their state
+ * @param background each kind of background work; empty in the report of a node of version 0.5.0
  */
 public record NodeStatistics(
     Proposals proposals,
@@ -36,7 +37,32 @@ public record NodeStatistics(
     Connections connections,
     Optional<Instant> certificateExpiry,
     FeedStatistics feeds,
-    Repairs repairs) {
+    Repairs repairs,
+    Map<BackgroundJob, Job> background) {
+
+  /** Creates the totals of a node without figures of its background work. */
+  public NodeStatistics(
+      Proposals proposals,
+      Log log,
+      Groups groups,
+      Checkpoints checkpoints,
+      List<Queue> queues,
+      Connections connections,
+      Optional<Instant> certificateExpiry,
+      FeedStatistics feeds,
+      Repairs repairs) {
+    this(
+        proposals,
+        log,
+        groups,
+        checkpoints,
+        queues,
+        connections,
+        certificateExpiry,
+        feeds,
+        repairs,
+        Map.of());
+  }
 
   /** Creates the totals of a node without repairs. */
   public NodeStatistics(
@@ -91,10 +117,19 @@ public record NodeStatistics(
     this(proposals, log, groups, checkpoints, queues, connections, Optional.empty());
   }
 
-  /** Copies the list. */
+  /** Copies the list and the map. */
   public NodeStatistics {
     queues = List.copyOf(queues);
+    background = Collections.unmodifiableMap(new TreeMap<>(background));
   }
+
+  /**
+   * One kind of background work.
+   *
+   * @param worked the time for which it has run, without its pauses
+   * @param share the part of the time in which it may run at present, above 0 and at most 1
+   */
+  public record Job(Duration worked, double share) {}
 
   /**
    * The proposals that were submitted at a node.

@@ -24,6 +24,19 @@ public interface StateDigest extends AutoCloseable {
   byte[] compute() throws IOException;
 
   /**
+   * Like {@link #compute()}, but lets the node slow the computation down while requests are
+   * delayed. The library calls this method. Override it for a large state. By default it calls the
+   * other one.
+   *
+   * @param pause call it after each small piece, such as a row, on the calling thread and without
+   *     holding a lock. It is cheap, and blocks while the digest has used its share of the time.
+   * @throws IOException as {@link #compute()}
+   */
+  default byte[] compute(Runnable pause) throws IOException {
+    return compute();
+  }
+
+  /**
    * Releases the resources that {@link StateMachine#stateDigest} acquired. It is always called,
    * exactly once. By default it does nothing.
    */

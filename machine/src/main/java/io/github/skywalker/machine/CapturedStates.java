@@ -35,8 +35,13 @@ final class CapturedStates {
     return new StateDigest() {
       @Override
       public byte[] compute() throws IOException {
+        return compute(() -> {});
+      }
+
+      @Override
+      public byte[] compute(Runnable pause) throws IOException {
         try {
-          return digest.compute();
+          return digest.compute(pause);
         } catch (IOException | RuntimeException thrown) {
           onFailure.accept(thrown);
           throw thrown;

@@ -1,12 +1,16 @@
 package io.github.skywalker.util;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * Recognizes errors that are caused by a lack of file descriptors. Such an error seems to concern
@@ -16,6 +20,7 @@ public final class Descriptors {
 
   private static final String LIMIT_LINE = "Max open files";
 
+  private static final String TABLE_LINE = "FDSize:";
   private static final String LIMIT = limit();
 
   private Descriptors() {}
@@ -33,6 +38,37 @@ public final class Descriptors {
     return LIMIT.matches("\\d{1,9} ")
         ? OptionalInt.of(Integer.parseInt(LIMIT.strip()))
         : OptionalInt.empty();
+  }
+
+  /**
+   * Returns whether this process has more than a part of its limit open; false if that is unknown.
+   */
+  public static boolean areUsedAbove(double part) {
+    OptionalInt limit = knownLimit();
+    if (limit.isEmpty()) {
+      return false;
+    }
+    double most = part * limit.getAsInt();
+    try {
+      if (tableSize() <= most) {
+        return false; // Saves the count, which takes time for each file.
+      }
+      try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+        return open.count() > most;
+      }
+    } catch (IOException | UncheckedIOException unknown) {
+      return isExhaustion(unknown);
+    }
+  }
+
+  /** Returns the size of the table of descriptors, which is at least their number. */
+  private static long tableSize() throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc/self/status"), ISO_8859_1)) {
+      if (line.startsWith(TABLE_LINE)) {
+        return Long.parseLong(line.substring(TABLE_LINE.length()).strip());
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   private static String limit() {

@@ -31,6 +31,6 @@ public final class CheckpointPieces {
       return CompletableFuture.failedFuture(
           new NodeException(Status.INVALID_NODE, "the node keeps its data in memory only"));
     }
-    return loops.callSlowTask(() -> of.sending().readForBackup(instance, file, offset, length));
+    return loops.readForBackup(() -> of.sending().readForBackup(instance, file, offset, length));
   }
 }

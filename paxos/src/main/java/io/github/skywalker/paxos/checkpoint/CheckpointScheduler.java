@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.checkpoint;
 
 import com.google.common.collect.Iterables;
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
@@ -12,6 +13,7 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -64,6 +66,7 @@ public final class CheckpointScheduler {
   private final Disk disk;
   private final RunLoop loop;
   private final Executor background;
+  private final BackgroundWork work;
   private final LogCleaner cleaner;
   private final CheckpointPins inUse;
   private final CheckpointSpace space;
@@ -114,6 +117,12 @@ public final class CheckpointScheduler {
 
   private long failedAt;
 
+  /** Whether a timer runs until the budget allows a checkpoint that is due. */
+  private boolean awaitsBudget;
+
+  /** Whether the next checkpoint may replace one of the same instance, for another node. */
+  private volatile boolean renews;
+
   private volatile boolean closed;
 
   /**
@@ -147,6 +156,7 @@ public final class CheckpointScheduler {
     this.disk = context.disk();
     this.loop = context.loop();
     this.background = context.checkpointLoop();
+    this.work = context.work();
     this.cleaner = cleaner;
     this.inUse = inUse;
     this.space =
@@ -203,13 +213,31 @@ public final class CheckpointScheduler {
         at - countsFrom >= share * options.checkpointInstancesAfter(copied)
             || bytes >= share * options.checkpointBytesAfter(copied);
     // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
-    if ((due && !life.get().isInDispute()) || spaceNeeded || !asked.isEmpty()) {
+    if (spaceNeeded || !asked.isEmpty() || (due && !life.get().isInDispute() && hasBudget())) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
 
       if (point != null) {
         take(point.image, point.lastChecksum);
       }
     }
+  }
+
+  /** Only a checkpoint that nobody waits for asks the budget. Rule Q18. */
+  private boolean hasBudget() {
+    if (awaitsBudget) {
+      return false;
+    }
+    long wait = work.pauseNanos(BackgroundJob.CHECKPOINT);
+    awaitsBudget = wait > 0;
+    if (awaitsBudget) {
+      loop.at(
+          clock.nanos() + wait,
+          () -> {
+            awaitsBudget = false;
+            consider();
+          });
+    }
+    return !awaitsBudget;
   }
 
   private Point presentPoint() {
@@ -256,6 +284,19 @@ public final class CheckpointScheduler {
   public void takeFrom(long instance) {
     boolean isIdle = !running && asked.isEmpty() && !pauses();
     if (isIdle && kept.newest() < instance && instance <= replica.chosenUpTo()) {
+      asked.add(new CompletableFuture<>());
+      consider();
+    }
+  }
+
+  /**
+   * Takes a checkpoint for a node that has no room for the present one, also if no instance has
+   * followed. The machines may have deleted files since then. Rule C19.
+   */
+  public void renew() {
+    boolean isIdle = !running && asked.isEmpty() && !pauses();
+    if (isIdle && clock.nanos() - measureAt >= 0 && !life.get().keepsLog() && whyNot() == null) {
+      renews = true;
       asked.add(new CompletableFuture<>());
       consider();
     }
@@ -327,7 +368,7 @@ public final class CheckpointScheduler {
   }
 
   private boolean mayReplace(long instance) {
-    return spaceNeeded
+    return (spaceNeeded || renews)
         && instance == kept.newest()
         && space.linkedBytes() > 0
         && !kept.isDamaged()
@@ -440,7 +481,7 @@ public final class CheckpointScheduler {
               completion.complete(directory);
               CheckpointRequests.write(disk, directory, capture);
             },
-            background,
+            work.counting(BackgroundJob.CHECKPOINT, background),
             () -> !closed && loaded <= image.instance(),
             new CheckpointWriter.Listener() {
               @Override
@@ -545,6 +586,7 @@ public final class CheckpointScheduler {
     space.checkpointEnded();
     hasTried = true;
     spaceNeeded = false;
+    renews = false;
     progressed.run();
     List<Runnable> waiting = whenEnded;
     whenEnded = new ArrayList<>();

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointSender {
 
+  /** The files of a transfer up to this number are the manifest and the list of immutable files. */
+  public static final int LAST_LIST = 1;
+
   private static final Logger log = LoggerFactory.getLogger(CheckpointSender.class);
 
   /**
@@ -109,19 +112,20 @@ public final class CheckpointSender {
   /**
    * Answers a request for a piece.
    *
+   * @param mayLackRoom whether the node asks for a list of files, and is short of space
    * @return the number of bytes that were read
    */
-  public long wanted(int node, PieceWanted wanted) { // Rule C7.
+  public long wanted(int node, PieceWanted wanted, boolean mayLackRoom) { // Rule C7.
     CheckpointName name = wanted.getName();
     if (!checkpoints.instances().contains(name.getInstance())) {
       gone(node, name);
       return 0;
     }
     // A node without room for the files asks for their lists again and again. That must not keep
-    // this node from replacing its only checkpoint. Rule C14.
-    if (wanted.getFile() > 1
+    // this node from replacing its checkpoint. Rules C14, C19.
+    if (wanted.getFile() > LAST_LIST
         || !checkpoints.hasImmutableFiles()
-        || checkpoints.instances().size() > 1) {
+        || (checkpoints.instances().size() > 1 && !mayLackRoom)) {
       inUse.sending(name.getInstance());
     }
     try {

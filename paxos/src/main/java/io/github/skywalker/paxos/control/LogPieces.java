@@ -69,7 +69,8 @@ final class LogPieces {
                         .lastReadable()
                         .thenCompose(
                             readable ->
-                                loops.callSlowTask(() -> piece(group, after, upTo, readable, room)))
+                                loops.readForBackup(
+                                    () -> piece(group, after, upTo, readable, room)))
                     : loops.callSlowTask(() -> new byte[0]));
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.digest;
 
+import io.github.skywalker.paxos.budget.DigestSchedule;
 import io.github.skywalker.paxos.life.Evidence;
 import java.util.List;
 import java.util.Map;
@@ -10,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The digests of one group that were computed on this node or received from others. Keeps those of
- * the last instances, since nodes reach an instance at different times.
+ * the last instances, since nodes reach an instance at different times. A node that takes few
+ * rounds is late by as many, so an instance is kept longer the more often it is divisible by two.
  */
 final class GroupDigests {
 
-  /** The number of instances whose digests are kept. */
-  static final int MAX_INSTANCES = 4;
+  /** The number of kept instances with the same number of factors of two. */
+  static final int KEPT_OF_A_LEVEL = 2;
+
+  final DigestSchedule.Rounds rounds;
 
   /** The digests by instance and node id. */
   private final TreeMap<Long, Map<Integer, NodeDigests>> digests = new TreeMap<>();
@@ -29,6 +33,10 @@ final class GroupDigests {
   private boolean isComputing;
 
   private Consumer<Evidence> listener = found -> {};
+
+  GroupDigests(DigestSchedule.Rounds rounds) {
+    this.rounds = rounds;
+  }
 
   boolean isComputing() {
     return isComputing;
@@ -52,9 +60,12 @@ final class GroupDigests {
   boolean add(NodeDigests added, Set<Integer> present) {
     members = present;
     digests.computeIfAbsent(added.instance(), unused -> new TreeMap<>()).put(added.node(), added);
-    if (digests.size() > MAX_INSTANCES) {
-      digests.pollFirstEntry();
-    }
+    int level = Long.numberOfTrailingZeros(added.instance());
+    digests.descendingKeySet().stream()
+        .filter(instance -> Long.numberOfTrailingZeros(instance) == level)
+        .skip(KEPT_OF_A_LEVEL)
+        .findFirst()
+        .ifPresent(digests::remove);
     Map<Integer, NodeDigests> all = digests.get(added.instance());
     if (all == null) {
       return false; // The node is too far behind for a comparison.

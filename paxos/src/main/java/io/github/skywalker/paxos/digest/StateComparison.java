@@ -13,6 +13,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.Version;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,9 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,9 +69,14 @@ public final class StateComparison {
       Set<Integer> hosts,
       Consumer<Evidence> listener) {}
 
+  /** Captures the states of the machines of a group. */
+  public interface Capture {
+    SortedMap<Integer, StateDigest> states() throws IOException;
+  }
+
   private final int node;
   private final Network network;
-  private final IntFunction<Executor> computing;
+  private final DigestWork computing;
   private final RunLoop reporting;
   private final Clock clock;
   private final long pauseNanos;
@@ -90,14 +94,13 @@ public final class StateComparison {
   /**
    * Creates the comparison of a node.
    *
-   * @param computing returns the loop that computes the digests of a group, which may take long
    * @param reporting the loop that reports differences
    * @param pauseNanos the time between finding a difference and reporting it
    */
   public StateComparison(
       int node,
       Network network,
-      IntFunction<Executor> computing,
+      DigestWork computing,
       RunLoop reporting,
       Clock clock,
       long pauseNanos,
@@ -112,56 +115,59 @@ public final class StateComparison {
   }
 
   /**
-   * Returns whether the state of a group may be captured now. False while the digests of an earlier
-   * instance are being computed.
+   * Returns whether the state of a group is captured in a round that it has reached. It is not
+   * while earlier digests are being computed, or if digests have used up their time.
    */
-  public synchronized boolean isReady(int group) {
-    GroupDigests known = groups.get(group);
-    return known == null || !known.isComputing();
+  public synchronized boolean takes(int group, long round) {
+    GroupDigests known = of(group);
+    return computing.take(known.rounds, round, known.isComputing());
+  }
+
+  private synchronized GroupDigests of(int group) {
+    return groups.computeIfAbsent(group, unused -> new GroupDigests(computing.newRounds()));
   }
 
   /**
-   * Computes the digests of captured states in the background, closes the states, and sends the
+   * Captures states, computes their digests in the background, closes the states, and sends the
    * digests to the other nodes.
    *
-   * @param states the captured states by machine id
+   * @param capture returns the captured states by machine id; is called at once
    */
-  public void compare(
-      int group, long instance, SortedMap<Integer, StateDigest> states, Source source) {
+  public void compare(int group, long instance, Capture capture, Source source) throws IOException {
+    long begun = clock.nanos();
+    SortedMap<Integer, StateDigest> states = capture.states();
     if (states.isEmpty()) {
       return;
     }
-    begin(group, source.listener);
-    computing
-        .apply(group)
-        .execute(
-            () -> {
-              try {
-                SortedMap<Integer, ByteString> digests = compute(group, instance, states);
-                if (!digests.isEmpty()) {
-                  publish(group, instance, digests, source);
-                }
-              } finally {
-                end(group);
-              }
-            });
-  }
-
-  private synchronized void begin(int group, Consumer<Evidence> listener) {
-    groups.computeIfAbsent(group, unused -> new GroupDigests()).beginComputing(listener);
-  }
-
-  private synchronized void end(int group) {
-    groups.computeIfAbsent(group, unused -> new GroupDigests()).endComputing();
+    GroupDigests known = of(group);
+    synchronized (this) {
+      known.beginComputing(source.listener);
+    }
+    computing.worked(known.rounds, clock.nanos() - begun);
+    computing.execute(
+        group,
+        known.rounds,
+        pause -> {
+          try {
+            SortedMap<Integer, ByteString> digests = compute(group, instance, states, pause);
+            if (!digests.isEmpty()) {
+              publish(group, instance, digests, source);
+            }
+          } finally {
+            synchronized (this) {
+              known.endComputing();
+            }
+          }
+        });
   }
 
   private static SortedMap<Integer, ByteString> compute(
-      int group, long instance, SortedMap<Integer, StateDigest> states) {
+      int group, long instance, SortedMap<Integer, StateDigest> states, Runnable pause) {
     SortedMap<Integer, ByteString> digests = new TreeMap<>();
     states.forEach(
         (machine, state) -> {
           try (state) {
-            digests.put(machine, hash(state.compute()));
+            digests.put(machine, hash(state.compute(pause)));
           } catch (Exception | Error fault) {
             MemoryAlarm.check(fault);
             if (fault.getCause() instanceof CancellationException) { // As during a close.
@@ -225,7 +231,7 @@ public final class StateComparison {
   private synchronized void add(int group, NodeDigests added, Set<Member> members) {
     Set<Integer> ids = new TreeSet<>();
     members.forEach(member -> ids.add(member.nodeId()));
-    GroupDigests known = groups.computeIfAbsent(group, unused -> new GroupDigests());
+    GroupDigests known = of(group);
     if (known.add(added, ids)) {
       if (differing.isEmpty()) {
         reporting.at(clock.nanos() + pauseNanos, this::report);

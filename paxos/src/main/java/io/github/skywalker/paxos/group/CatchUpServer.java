@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
@@ -11,7 +12,7 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message.Learned;
-import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
@@ -50,7 +51,7 @@ public final class CatchUpServer {
   private record Receiver(int group, int node) {}
 
   private final LogStore store;
-  private final TransferRate pace;
+  private final PacedQueue pace;
   private final Network network;
   private final Flow flow;
   private final Map<Receiver, ValueStream> streams = new HashMap<>();
@@ -60,12 +61,12 @@ public final class CatchUpServer {
 
   private int sweepAt = KEPT_STREAMS;
 
-  public CatchUpServer(LogStore store, TransferRate pace, Network network) {
+  public CatchUpServer(LogStore store, PacedQueue pace, Network network) {
     this.store = store;
     this.pace = pace;
     this.network = network;
     this.flow = network.flow();
-    flow.setBulkAnswerer(pace::execute);
+    flow.setBulkAnswerer(pace.of(BackgroundJob.CATCH_UP));
   }
 
   /** Answers a request with the values of a replica, except those that are on their way. */
@@ -112,7 +113,7 @@ public final class CatchUpServer {
   private void readLater(Source group, Receiver to, ValueStream stream, long upTo) {
     boolean isWanted = stream.next() <= upTo && stream.room(flow.bulk(to.node)) > 0;
     if (isWanted && reading.put(stream, upTo) == null) {
-      pace.execute(() -> readAndSend(group, to, stream));
+      pace.execute(BackgroundJob.CATCH_UP, () -> readAndSend(group, to, stream));
     }
   }
 

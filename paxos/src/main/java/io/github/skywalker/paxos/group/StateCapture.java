@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Captures the states of the machines of one group when a comparison with other nodes is due: after
  * each instance that is a multiple of {@link GroupOptions#digestInstances}. So all nodes capture
- * their states after the same instances. Thread: apply loop.
+ * their states after the same instances, except for those that they skip (Rule Q19). Thread: apply
+ * loop.
  */
 final class StateCapture {
 
@@ -54,18 +55,19 @@ final class StateCapture {
 
   /** Called after each instance. Captures the states if a comparison is due. */
   void applied(long instance, Applier applier) {
-    if (instance % options.digestInstances() != 0 || !comparison.isReady(options.id())) {
+    if (instance % options.digestInstances() != 0) {
       return;
     }
     DisputeState dispute = life.view().dispute();
-    if (dispute.isOverruled()) {
+    if (dispute.isOverruled()
+        || !comparison.takes(options.id(), instance / options.digestInstances())) {
       return;
     }
     try {
       comparison.compare(
           options.id(),
           instance,
-          applier.captures().digests(),
+          applier.captures()::digests,
           source(applier, dispute.decision().round()));
     } catch (IOException | RuntimeException | Error fault) {
       MemoryAlarm.check(fault);

@@ -22,14 +22,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the row of this node in the catalog up to date: its address, its zone, the versions of its
- * machines, its departure, and whether its disk has room for further replicas. It passes each
- * measurement of the disk to {@link SizeReports}. Rule G14.
+ * machines, its departure, and whether it has the disk space and the open files for further
+ * replicas. It passes each measurement of the disk to {@link SizeReports}. Rule G14.
  *
  * <p>Thread: management loop.
  */
 final class Registration {
 
   private static final Logger log = LoggerFactory.getLogger(Registration.class);
+
+  /** With more than this part of its limit of open files, a node takes no further replicas. */
+  private static final double MOST_FILES = 0.9;
+
+  /** It takes them again at this part. */
+  private static final double AMPLE_FILES = 0.8;
 
   private final NodeResources resources;
   private final PlacedNode self;
@@ -42,6 +48,9 @@ final class Registration {
 
   /** Thread: any. */
   private volatile boolean lacksSpace;
+
+  /** Thread: any. */
+  private volatile boolean lacksFiles;
 
   Registration(
       NodeResources resources,
@@ -76,9 +85,8 @@ final class Registration {
           Tasks.REGISTER,
           "Reporting to the catalog whether this node stays",
           () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
-    } else if (row.getLacksSpace() != lacksSpace && view.hasFormat4()) {
-      CatalogNode.Builder space =
-          CatalogNode.newBuilder().setMember(self.getMember()).setLacksSpace(lacksSpace);
+    } else if (view.hasFormat4() && !isReported(row, room())) {
+      CatalogNode space = room();
       tasks.run(
           Tasks.REGISTER,
           "Reporting the free space to the catalog",
@@ -87,6 +95,20 @@ final class Registration {
       reportMachines(row);
     }
     return row != null;
+  }
+
+  private CatalogNode room() {
+    boolean reportsFiles = lacksFiles && view.hasFormat6();
+    return CatalogNode.newBuilder()
+        .setMember(self.getMember())
+        .setLacksSpace(lacksSpace || reportsFiles)
+        .setLacksFiles(reportsFiles)
+        .build();
+  }
+
+  private static boolean isReported(CatalogNode row, CatalogNode room) {
+    return row.getLacksSpace() == room.getLacksSpace()
+        && row.getLacksFiles() == room.getLacksFiles();
   }
 
   private void reportMachines(CatalogNode row) {
@@ -128,6 +150,7 @@ final class Registration {
       return;
     }
     measuredAt = now;
+    lacksFiles = resources.world().hasFilesAbove(lacksFiles ? AMPLE_FILES : MOST_FILES);
     if (options.storage() == NodeOptions.Storage.MEMORY) {
       sizes.measured(DiskUse.getDefaultInstance(), now);
       return;
@@ -163,6 +186,11 @@ final class Registration {
     if (self.getEphemeral() && !view.hasFormat6() && view.catalog().node(view.self()) != null) {
       return "this ephemeral node cannot move its replicas away when it closes, because that needs"
           + " format 6. Upgrade all nodes, and finalize the upgrade";
+    }
+    if (lacksFiles) {
+      return "this node takes no further replicas, because its process is near its limit of open"
+          + " files. Raise the limit (ulimit -Hn, or LimitNOFILE in the systemd unit), or lower"
+          + " RocksEngine.Builder.openFiles";
     }
     return lacksSpace
         ? "this node takes no further replicas, because its disk has no room for the log beyond"

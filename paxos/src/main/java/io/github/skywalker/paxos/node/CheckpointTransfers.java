@@ -1,16 +1,21 @@
 package io.github.skywalker.paxos.node;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
+import io.github.skywalker.paxos.checkpoint.CheckpointSender;
+import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.Loops;
-import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.PacedQueue;
+import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.PieceWanted;
-import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -36,9 +41,14 @@ final class CheckpointTransfers {
   /** The number of checkpoints of which pieces are requested at the same time. */
   private static final int MAX_FETCHING = 4;
 
+  /** A checkpoint is worth renewing if its machines have deleted this part of its files. */
+  private static final int OBSOLETE_PART = 4;
+
   private final Loops loops;
-  private final RunLoop loop;
-  private final TransferRate pace;
+  private final PacedQueue receiving;
+  private final FullDisks disks;
+  private final MachineShare machines;
+  private final PacedQueue pace;
   private final ChangedGroups changes;
 
   /** The fetchers that have had an offer, and may still be active. */
@@ -67,11 +77,13 @@ final class CheckpointTransfers {
    *
    * @param pace runs the tasks that send pieces, within the limit of bytes per second
    */
-  CheckpointTransfers(Loops loops, TransferRate pace, ChangedGroups changes) {
-    this.loops = loops;
-    this.loop = loops.slowTasks();
+  CheckpointTransfers(NodeResources resources, PacedQueue pace, FullDisks disks) {
+    this.loops = resources.loops();
+    this.receiving = new PacedQueue(loops.slowTasks(), resources.clock(), loops.work());
+    this.disks = disks;
+    this.machines = resources.machineShare();
     this.pace = pace;
-    this.changes = changes;
+    this.changes = resources.changes();
   }
 
   /** Receives a message from another node. Thread: any. */
@@ -91,20 +103,40 @@ final class CheckpointTransfers {
         return;
       }
       pace.execute(
+          BackgroundJob.TRANSFER,
           () -> {
             waiting.decrementAndGet();
             requests.remove(request);
-            pace.sent(checkpointing.sending().wanted(from, message.getPieceWanted()));
+            answer(group, checkpointing, from, request.wanted);
           });
     } else {
       int bytes = message.getPiece().getData().size();
       waitingBytes.addAndGet(bytes);
-      loop.execute(
+      receiving.execute(
+          BackgroundJob.TRANSFER,
           () -> {
             waiting.decrementAndGet();
             waitingBytes.addAndGet(-bytes);
             pass(group, checkpointing.fetching(), from, message);
           });
+    }
+  }
+
+  /**
+   * Sends a piece. A node without room for the files asks for their lists again and again, and
+   * waits for a smaller checkpoint. Rule C19.
+   */
+  private void answer(Group group, GroupCheckpointing parts, int from, PieceWanted wanted) {
+    boolean mayLackRoom =
+        wanted.getFile() <= CheckpointSender.LAST_LIST
+            && disks.spaceOf(from) != FullDisks.Space.AMPLE;
+    pace.sent(parts.sending().wanted(from, wanted, mayLackRoom));
+    CheckpointSpace space = parts.checkpoints().space();
+    if (mayLackRoom && space.linkedBytes() > 0) {
+      machines.wantDeletedSpace();
+      if (space.obsoleteBytes() > space.linkedBytes() / OBSOLETE_PART) {
+        loops.ofGroup(group.id()).execute(parts.checkpoints()::renew);
+      }
     }
   }
 

@@ -59,7 +59,7 @@ final class GroupHandlers {
     this.maxBytes = resources.options().maxIncomingBytes();
     this.held = new HeldHandlers(peers.router, resources.observer(), maxBytes);
     CheckpointTransfers transfers =
-        new CheckpointTransfers(resources.loops(), peers.transferRate, resources.changes());
+        new CheckpointTransfers(resources, peers.sending, peers.shortages.disks());
 
     held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);

@@ -200,6 +200,7 @@ final class HeartbeatLoop {
     loop.atFirst(
         next,
         () -> {
+          loops.work().ranTaskDueAt(next);
           heartbeats.timerFired(clock.nanos() - next);
           beat();
         });

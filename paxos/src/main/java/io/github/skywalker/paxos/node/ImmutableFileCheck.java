@@ -1,7 +1,9 @@
 package io.github.skywalker.paxos.node;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -14,17 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the immutable files of all groups in rounds, slowly and one at a time, and starts the
- * repair of a replica with a damaged one. Rule C10.
+ * Reads the immutable files of all groups in rounds, one at a time and within the budget, and
+ * starts the repair of a replica with a damaged one. Rule C10.
  *
  * <p>Thread: heartbeat loop; the loop for slow tasks while {@link #isReading}.
  */
 final class ImmutableFileCheck {
 
-  private static final long BYTES_PER_SECOND = 8 << 20;
-
-  /** The most bytes of one read. A shorter read counts as this many too. */
-  private static final int STEP_BYTES = 64 << 10;
+  /** The most bytes of one read. */
+  private static final int STEP_BYTES = 256 << 10;
 
   /** The pause before the first round, so that a node that restarts often is checked too. */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -34,31 +34,31 @@ final class ImmutableFileCheck {
   private record GroupScan(Group group, ImmutableFileScan scan) {}
 
   private final Collection<Group> groups;
-  private final Executor slowTasks;
+  private final Executor pieces;
   private final Clock clock;
   private final long pauseNanos;
-  private final long stepsPerBeat;
 
   /** The rest of the present round. */
   private final ArrayDeque<GroupScan> left = new ArrayDeque<>();
 
   private long nextRoundAt;
   private volatile boolean isReading;
+  private volatile boolean isClosed;
 
   /** Creates the check of a node, with a view of its open groups. */
   ImmutableFileCheck(NodeResources resources, Collection<Group> groups) {
     this.groups = groups;
-    this.slowTasks = resources.loops().slowTasks();
     this.clock = resources.clock();
+    this.pieces =
+        new PacedQueue(resources.loops().slowTasks(), clock, resources.loops().work())
+            .of(BackgroundJob.VERIFICATION);
     this.pauseNanos = resources.options().fileCheckPause().toNanos();
-    long beatMillis = Math.min(1_000, resources.options().heartbeatPeriod().toMillis());
-    this.stepsPerBeat = Math.max(1, BYTES_PER_SECOND * beatMillis / 1_000 / STEP_BYTES);
     this.nextRoundAt = clock.nanos() + Math.min(FIRST_PAUSE_NANOS, pauseNanos);
   }
 
-  /** Reads the next bytes, if a round is due or has begun. Called after each heartbeat. */
+  /** Begins a round, if one is due. Called after each heartbeat. */
   void afterBeat() {
-    if (isReading) {
+    if (isReading || isClosed) {
       return;
     }
     if (left.isEmpty() && clock.nanos() - nextRoundAt >= 0) {
@@ -69,21 +69,29 @@ final class ImmutableFileCheck {
     }
     if (!left.isEmpty()) {
       isReading = true;
-      slowTasks.execute(this::read);
+      ByteBuffer buffer = ByteBuffer.allocate(STEP_BYTES);
+      pieces.execute(() -> read(buffer));
     }
   }
 
-  private void read() {
+  /** Ends the present round. Thread: any. */
+  void close() {
+    isClosed = true;
+  }
+
+  private void read(ByteBuffer buffer) {
+    boolean continues = false;
     try {
-      ByteBuffer buffer = ByteBuffer.allocate(STEP_BYTES);
-      for (int step = 0; step < stepsPerBeat && !left.isEmpty(); step++) {
-        if (!advance(left.element(), buffer)) {
-          left.remove();
-        }
+      if (!advance(left.element(), buffer)) {
+        left.remove();
       }
       nextRoundAt = clock.nanos() + pauseNanos;
+      continues = !left.isEmpty() && !isClosed;
     } finally {
-      isReading = false;
+      isReading = continues;
+    }
+    if (continues) {
+      pieces.execute(() -> read(buffer));
     }
   }
 

@@ -136,7 +136,7 @@ public final class NodeGroups {
         peers.clocks,
         peers.shortages,
         peers.heartbeats.roundTrips(),
-        new CatchUpServer(resources.storage().log(), peers.transferRate, peers.network),
+        new CatchUpServer(resources.storage().log(), peers.sending, peers.network),
         new CheckpointTransport(
             resources.options(), resources.world(), resources.loops(), peers.network),
         peers.comparison,
@@ -253,6 +253,8 @@ public final class NodeGroups {
   CompletableFuture<Void> close(
       Supplier<CompletableFuture<Void>> endCalls, CompletableFuture<Void> late) {
     monitors.ready.close();
+    fileCheck.close();
+    resources.loops().work().end();
     return unlessLate(endCalls.get(), late)
         .thenCompose(nothing -> unlessLate(resources.loops().opened(), late)) // No group follows.
         .thenCompose(nothing -> unlessLate(balancer.close(resources.loops().ofHeartbeats()), late))

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.node;
 
 import com.google.common.collect.Collections2;
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
@@ -13,6 +14,7 @@ import io.github.skywalker.paxos.cluster.StartCheck;
 import io.github.skywalker.paxos.cluster.StoredLease;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
+import io.github.skywalker.paxos.digest.DigestWork;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.JoinedCluster;
@@ -25,7 +27,7 @@ import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.NodeStorage;
-import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.paxos.time.SteadyClock;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
@@ -56,7 +58,7 @@ public final class NodePeers {
   final Shortages shortages;
   final FullDisks fullDisks;
   final Heartbeats heartbeats;
-  final TransferRate transferRate;
+  final PacedQueue sending;
   final StateComparison comparison;
 
   public final OpenCalls calls = new OpenCalls();
@@ -113,13 +115,17 @@ public final class NodePeers {
               calls,
               directory,
               Collections2.transform(groups, Group::readOnly));
-      this.transferRate =
-          new TransferRate(loops.slowTasks(), clock, options.catchUpBytesPerSecond());
+      this.sending =
+          new PacedQueue(loops.slowTasks(), clock, loops.work(), options.catchUpBytesPerSecond());
       this.comparison =
           new StateComparison(
               resources.nodeId(),
               network,
-              loops::ofDigests,
+              new DigestWork(
+                  loops::ofDigests,
+                  clock,
+                  loops.work(),
+                  () -> loops.work().await(BackgroundJob.DIGEST, loops)),
               loops.background(),
               clock,
               lease,

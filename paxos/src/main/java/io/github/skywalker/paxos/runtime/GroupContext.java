@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
  * @param node the id of the node
  * @param loop steps the group
  * @param checkpointLoop writes checkpoints
+ * @param work the budget for checkpoints
  * @param callbacks runs the callbacks and listeners of the group in their order
  * @param progressed tells the controllers of a change that is no step of the core
  */
@@ -21,6 +22,7 @@ public record GroupContext(
     GroupOptions options,
     RunLoop loop,
     Executor checkpointLoop,
+    BackgroundWork work,
     Executor callbacks,
     Clock clock,
     Disk disk,

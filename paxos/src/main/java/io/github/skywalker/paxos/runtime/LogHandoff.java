@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
@@ -25,6 +26,8 @@ public final class LogHandoff {
   private static final Logger log = LoggerFactory.getLogger(LogHandoff.class);
 
   private final TaskLoop loop;
+  private final Clock clock;
+  private final BackgroundWork work;
 
   /** The number of appends since the last task that woke the writer. Thread: group loop. */
   private int gathered;
@@ -32,8 +35,10 @@ public final class LogHandoff {
   /** The completions that the loop has not received yet. Thread: log loop. */
   private List<Runnable> completions = new ArrayList<>();
 
-  LogHandoff(TaskLoop loop) {
+  LogHandoff(TaskLoop loop, Clock clock, BackgroundWork work) {
     this.loop = loop;
+    this.clock = clock;
+    this.work = work;
   }
 
   /**
@@ -76,7 +81,11 @@ public final class LogHandoff {
   private Runnable takeCompletions() {
     List<Runnable> taken = completions;
     completions = new ArrayList<>();
-    return () -> runAll(taken);
+    long due = clock.nanos();
+    return () -> {
+      work.ranTaskDueAt(due);
+      runAll(taken);
+    };
   }
 
   private static void runAll(List<Runnable> completions) {

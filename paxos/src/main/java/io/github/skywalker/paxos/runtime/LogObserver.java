@@ -30,6 +30,7 @@ public final class LogObserver implements LogWriter.Observer {
   @Override
   public void synced(int moreRecords, long moreBytes, long nanos) {
     loops.batchSynced();
+    loops.work().synced(nanos);
     syncs.add(nanos);
     records.add(moreRecords);
     bytes.add(moreBytes);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -80,6 +81,8 @@ public final class Loops implements AutoCloseable {
   private final List<List<BatchingExecutor>> machines = new ArrayList<>();
 
   private final List<RunLoop> background = new ArrayList<>();
+  private final BackgroundWork work;
+  private final PacedQueue backupPieces;
   private final RunLoop network;
   private final RunLoop writer;
   private final RunLoop monitor;
@@ -107,6 +110,8 @@ public final class Loops implements AutoCloseable {
     for (int i = 0; i < options.backgroundThreads(); i++) {
       background.add(world.loop(name + "-background-" + i));
     }
+    this.work = new BackgroundWork(world.clock());
+    this.backupPieces = new PacedQueue(slowTasks(), world.clock(), work);
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
     this.monitor = world.loop(name + "-monitor");
     if (shared) {
@@ -129,7 +134,7 @@ public final class Loops implements AutoCloseable {
                 world.loop(name + "-catalog-files"),
                 backgroundLanes(name + "-group-types", node));
     for (int i = 0; i < groups.size(); i++) {
-      logHandoffs.add(new LogHandoff(groups.get(i)));
+      logHandoffs.add(new LogHandoff(groups.get(i), world.clock(), work));
       mailboxes.add(
           new Mailbox(
               groups.get(i),
@@ -304,18 +309,31 @@ public final class Loops implements AutoCloseable {
 
   /** Runs a task that can take long, and {@link #report}s its result. */
   public <T extends @Nullable Object> CompletableFuture<T> callSlowTask(Callable<T> task) {
+    return call(slowTasks(), task);
+  }
+
+  /** Like {@link #callSlowTask}, for a piece of a backup, which waits for its share of the time. */
+  public CompletableFuture<byte[]> readForBackup(Callable<byte[]> piece) {
+    return call(backupPieces.of(BackgroundJob.BACKUP), piece);
+  }
+
+  /** Returns the budget for the background work on these loops. */
+  public BackgroundWork work() {
+    return work;
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> call(Executor loop, Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     CompletableFuture<T> answer = report(result);
-    slowTasks()
-        .execute(
-            () -> {
-              try {
-                result.complete(task.call());
-              } catch (Exception | Error failed) {
-                MemoryAlarm.check(failed);
-                result.completeExceptionally(failed);
-              }
-            });
+    loop.execute(
+        () -> {
+          try {
+            result.complete(task.call());
+          } catch (Exception | Error failed) {
+            MemoryAlarm.check(failed);
+            result.completeExceptionally(failed);
+          }
+        });
     return answer;
   }
 
@@ -454,6 +472,7 @@ public final class Loops implements AutoCloseable {
   }
 
   private List<TaskLoop> prepareToClose() {
+    work.end();
     apply.forEach(Lanes::prepareToClose);
     checkpoints.all.prepareToClose();
     digests.all.prepareToClose();

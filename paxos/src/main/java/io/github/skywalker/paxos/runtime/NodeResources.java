@@ -6,6 +6,7 @@ import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class NodeResources {
   private final BoundAddress address;
   private final NodeStorage storage;
   private final LogWriter writer;
+  private final MachineShare machineShare;
   private final StoredResults storedResults;
   private final BlockCache eventBlocks = new BlockCache();
   private final OpenMachines machines = new OpenMachines();
@@ -62,9 +64,28 @@ public final class NodeResources {
       throw failed;
     }
     this.address = bound;
+    this.machineShare = shareOfVolume();
     this.storedResults = new StoredResults(storage.requestIds());
     int batchBytes = Math.min(LogWriter.DEFAULT_MAX_BATCH_BYTES, options.segmentBytes() / 4);
     this.writer = new LogWriter(storage.log(), loops.ofLog(), clock(), written, batchBytes);
+  }
+
+  private MachineShare shareOfVolume() throws IOException {
+    try {
+      return options.storage() == NodeOptions.Storage.MEMORY
+          ? new MachineShare()
+          : world.machineShare(options.dataDirectory());
+    } catch (IOException failed) {
+      address.close();
+      loops.close();
+      closeStorage();
+      throw failed;
+    }
+  }
+
+  /** The connection to the database engines on the volume of the data directory. */
+  public MachineShare machineShare() {
+    return machineShare;
   }
 
   public NodeOptions options() {
@@ -133,6 +154,7 @@ public final class NodeResources {
         group,
         loops.ofGroup(group.id()),
         loops.ofCheckpoints(group.id()),
+        loops.work(),
         loops.callbacksOfGroup(),
         clock(),
         world.disk(),

@@ -82,6 +82,11 @@ public final class SystemWorld implements World {
   }
 
   @Override
+  public boolean hasFilesAbove(double part) {
+    return Descriptors.areUsedAbove(part);
+  }
+
+  @Override
   public SegmentIndex index(Path directory, long reserveBytes) throws IOException {
     return LevelDbIndex.open(directory, reserveBytes);
   }

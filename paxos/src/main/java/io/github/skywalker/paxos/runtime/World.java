@@ -100,6 +100,11 @@ public interface World {
     return new MachineShare();
   }
 
+  /** Returns whether the process uses more than a part of its limit of open files. */
+  default boolean hasFilesAbove(double part) {
+    return false;
+  }
+
   /** Returns the size of a log segment in bytes. */
   default int segmentBytes(NodeOptions options) {
     return options.segmentBytes();

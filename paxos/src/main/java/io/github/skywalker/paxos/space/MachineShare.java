@@ -6,14 +6,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The free space of a volume that the {@link VolumePlan}s leave to the files of machines. It
+ * The free space and the time that the nodes on a volume leave to the files of machines. It
  * connects the nodes of a process with its database engines, which do not know each other.
  *
  * <p>Thread: any.
  */
 public final class MachineShare {
+
+  /** The budget of a node for the compactions of databases. Rule Q18. */
+  public interface Compactions {
+
+    /** Returns the allowed rate as a multiple of the least one; infinite on an idle node. */
+    double speed();
+
+    /** Notes a time in which compactions have run. */
+    void worked(long nanos);
+  }
 
   private static final int ASSUMED_FILE_LIMIT = 8192;
 
@@ -21,6 +32,8 @@ public final class MachineShare {
   private static final Map<Object, MachineShare> VOLUMES = new ConcurrentHashMap<>();
 
   private final Map<VolumePlan, Long> withheld = new ConcurrentHashMap<>();
+  private final Map<VolumePlan, Compactions> budgets = new ConcurrentHashMap<>();
+  private final AtomicLong requestsForSpace = new AtomicLong();
 
   /** Returns the share of the volume on which an existing directory lies. */
   public static MachineShare of(Path directory) throws IOException {
@@ -39,6 +52,37 @@ public final class MachineShare {
   /** Sets the free space that a plan has given to other uses. */
   public void withhold(VolumePlan plan, long bytes) {
     var unused = bytes == 0 ? withheld.remove(plan) : withheld.put(plan, bytes);
+  }
+
+  /** Adds the budget of the node with a plan. */
+  public void add(VolumePlan plan, Compactions budget) {
+    budgets.put(plan, budget);
+  }
+
+  /** Forgets a node that closes. */
+  public void remove(VolumePlan plan) {
+    withheld.remove(plan);
+    budgets.remove(plan);
+  }
+
+  /** Returns the lowest {@link Compactions#speed} of the nodes; 1 if there is none. */
+  public double compactionSpeed() {
+    return budgets.values().stream().mapToDouble(Compactions::speed).min().orElse(1);
+  }
+
+  /** See {@link Compactions#worked}. */
+  public void compacted(long nanos) {
+    budgets.values().forEach(budget -> budget.worked(nanos));
+  }
+
+  /** Asks the databases to free the space of their deleted records, for another node. Rule C19. */
+  public void wantDeletedSpace() {
+    requestsForSpace.incrementAndGet();
+  }
+
+  /** Returns the number of calls of {@link #wantDeletedSpace}. */
+  public long requestsForSpace() {
+    return requestsForSpace.get();
   }
 
   /** Returns the part of the free space that machines may use. */

@@ -28,6 +28,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.MemoryLogStore;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -106,7 +107,16 @@ final class CheckpointSchedulerTest {
     scheduler =
         new CheckpointScheduler(
             new GroupContext(
-                1, options, loop, loop, Runnable::run, () -> 0, disk, NodeObserver.NONE, () -> {}),
+                1,
+                options,
+                loop,
+                loop,
+                new BackgroundWork(() -> 0),
+                Runnable::run,
+                () -> 0,
+                disk,
+                NodeObserver.NONE,
+                () -> {}),
             kept,
             replica,
             applier,

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.digest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
 import java.io.IOException;
@@ -57,7 +59,14 @@ final class DifferenceReportTest {
       };
 
   private final StateComparison comparison =
-      new StateComparison(1, network, group -> loop, loop, loop, 1_000, NodeObserver.NONE);
+      new StateComparison(
+          1,
+          network,
+          new DigestWork(group -> loop, loop, new BackgroundWork(loop), () -> {}),
+          loop,
+          loop,
+          1_000,
+          NodeObserver.NONE);
 
   @BeforeEach
   void captureLog() {
@@ -103,7 +112,9 @@ final class DifferenceReportTest {
                 outvoted.add(group);
               }
             });
-    comparison.compare(group, instance, new TreeMap<>(Map.of(1001, state)), source);
+    assertDoesNotThrow(
+        () ->
+            comparison.compare(group, instance, () -> new TreeMap<>(Map.of(1001, state)), source));
     loop.runAll();
   }
 
@@ -153,6 +164,6 @@ final class DifferenceReportTest {
     assertEquals(1, closed);
     assertEquals(1, logged().size(), () -> "" + logged());
     assertTrue(logged().get(0).startsWith("WARN"), () -> "" + logged());
-    assertTrue(comparison.isReady(0), "the next comparison takes place");
+    assertTrue(comparison.takes(0, 2), "the next comparison takes place");
   }
 }

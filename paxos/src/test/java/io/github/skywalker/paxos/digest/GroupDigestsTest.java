@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.paxos.budget.DigestSchedule;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,7 +17,7 @@ final class GroupDigestsTest {
 
   private static final Set<Integer> MEMBERS = Set.of(1, 2, 3);
 
-  private final GroupDigests digests = new GroupDigests();
+  private final GroupDigests digests = new GroupDigests(new DigestSchedule(0).new Rounds());
 
   private static NodeDigests of(int node, long instance, String state, String version) {
     TreeMap<Integer, ByteString> machines = new TreeMap<>();
@@ -60,10 +61,18 @@ final class GroupDigestsTest {
 
   @Test
   void aNodeThatIsFarBehindIsNotCompared() {
-    for (int i = 1; i <= GroupDigests.MAX_INSTANCES + 1; i++) {
+    for (int i = 1; i <= 2 * GroupDigests.KEPT_OF_A_LEVEL + 1; i++) {
       add(1, 10L * i, "state");
     }
     assertFalse(add(2, 10, "another state"));
+  }
+
+  @Test
+  void aNodeThatTakesFewRoundsIsComparedAlthoughItIsLate() {
+    for (int round = 1; round < 128; round++) {
+      add(1, 10L * round, "state");
+    }
+    assertTrue(add(2, 640, "another state"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.StepLoop;
@@ -26,7 +27,16 @@ class ChangeRequestsTest {
     var unused =
         new ChangeRequests(
                 new GroupContext(
-                    2, options, loop, loop, Runnable::run, loop, null, NodeObserver.NONE, () -> {}),
+                    2,
+                    options,
+                    loop,
+                    loop,
+                    new BackgroundWork(() -> 0),
+                    Runnable::run,
+                    loop,
+                    null,
+                    NodeObserver.NONE,
+                    () -> {}),
                 boot,
                 null,
                 node -> Optional.empty(),

@@ -17,6 +17,7 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -88,7 +89,16 @@ class GroupReadsTest {
   private final GroupReads reads =
       new GroupReads(
           new GroupContext(
-              1, options, loop, loop, callbacks::add, () -> now, null, NodeObserver.NONE, () -> {}),
+              1,
+              options,
+              loop,
+              loop,
+              new BackgroundWork(() -> 0),
+              callbacks::add,
+              () -> now,
+              null,
+              NodeObserver.NONE,
+              () -> {}),
           new NodeQuota("read barriers on this node", 100, 0),
           SpillStore.onHeap(),
           applier,

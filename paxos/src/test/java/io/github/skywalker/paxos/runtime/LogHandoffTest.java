@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class LogHandoffTest {
   private final StillLoop groupLoop = new StillLoop();
   private final StillLoop logLoop = new StillLoop();
-  private final LogHandoff handoff = new LogHandoff(groupLoop);
+  private final LogHandoff handoff =
+      new LogHandoff(groupLoop, () -> 0, new BackgroundWork(() -> 0));
   private final LogWriter writer =
       new LogWriter(
           new MemoryLogStore(),

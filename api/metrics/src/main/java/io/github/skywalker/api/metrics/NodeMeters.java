@@ -1,5 +1,6 @@
 package io.github.skywalker.api.metrics;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.FeedStatistics.Backlog;
 import io.github.skywalker.api.FeedStatistics.Lag;
 import io.github.skywalker.api.Layout;
@@ -11,6 +12,7 @@ import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +43,7 @@ final class NodeMeters {
     addLayout();
     addConnections();
     addFeeds();
+    addBackground();
     consumers.forEach(this::addConsumer);
   }
 
@@ -179,6 +182,26 @@ final class NodeMeters {
         "instances",
         "The same number in the group where it is highest",
         now -> now.groups().maxApplyingLag());
+  }
+
+  private void addBackground() {
+    NodeStatistics.Job unknown = new NodeStatistics.Job(Duration.ZERO, Double.NaN);
+    for (BackgroundJob job : BackgroundJob.values()) {
+      add(
+          "skywalker.background.work",
+          Meter.Type.COUNTER,
+          "seconds",
+          Tags.of("kind", job.name()),
+          "Time for which background work has run, by kind",
+          now -> now.background().getOrDefault(job, unknown).worked().toNanos() / 1e9);
+      add(
+          "skywalker.background.share",
+          Meter.Type.GAUGE,
+          null,
+          Tags.of("kind", job.name()),
+          "Part of the time in which background work may run, by kind",
+          now -> now.background().getOrDefault(job, unknown).share());
+    }
   }
 
   private void addFeeds() {

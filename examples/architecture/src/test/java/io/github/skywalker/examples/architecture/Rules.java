@@ -83,6 +83,7 @@ final class Rules {
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";
   private static final String LIFE = ROOT + "paxos.life";
+  private static final String BUDGET = ROOT + "paxos.budget";
   private static final String SPACE = ROOT + "paxos.space";
 
   /** The one class of its package that two threads share. */
@@ -183,7 +184,7 @@ final class Rules {
   ArchRule core() {
     return classes()
         .that()
-        .resideInAnyPackage(CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..")
+        .resideInAnyPackage(CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..")
         .and()
         .doNotHaveFullyQualifiedName(SHARE)
         .should(
@@ -198,7 +199,7 @@ final class Rules {
     return noClasses()
         .that()
         .resideInAnyPackage(
-            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", ROOT + "machine..")
+            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..", ROOT + "machine..")
         .and()
         .doNotHaveFullyQualifiedName(SHARE)
         .and()

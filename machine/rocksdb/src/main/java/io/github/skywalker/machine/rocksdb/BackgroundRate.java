@@ -1,13 +1,14 @@
 package io.github.skywalker.machine.rocksdb;
 
 import java.util.concurrent.atomic.AtomicLong;
-import org.rocksdb.Env;
-import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the flushes and compactions of an engine to the {@link CompactionPace}. Thread: any. */
+/**
+ * Limits the flushes and compactions of an engine to the {@link CompactionPace}, or to the multiple
+ * of it that the budget of the node allows. Thread: any.
+ */
 final class BackgroundRate {
 
   private static final Logger log = LoggerFactory.getLogger(BackgroundRate.class);
@@ -18,12 +19,6 @@ final class BackgroundRate {
   /** After a burst of writes, their rate counts for about this many checks. */
   private static final int FADING_CHECKS = 20;
 
-  /**
-   * Compactions yield the processor once the engine has written this much with ample space. Those
-   * of less data are short, so a low priority would only delay them on a busy machine.
-   */
-  private static final long YIELD_AFTER_BYTES = 256 << 20;
-
   /** The backlog at which the log explains why writes are slow. */
   private static final int WARNING_TABLES = 20;
 
@@ -31,17 +26,19 @@ final class BackgroundRate {
 
   private final AtomicLong writtenSinceCheck = new AtomicLong();
 
+  private final boolean yields;
+
   // Guarded by `this`.
+  private long passedBytes;
   private long checkedAt = System.nanoTime();
   private long writtenPerSecond;
   private long paced = CompactionPace.UNLIMITED;
   private int waiters;
-  private long bytesUntilYield;
   private boolean hasWarned;
   private boolean closed;
 
   BackgroundRate(boolean compactionsYield) {
-    this.bytesUntilYield = compactionsYield ? YIELD_AFTER_BYTES : Long.MAX_VALUE;
+    this.yields = compactionsYield;
   }
 
   void onWritten(long bytes) {
@@ -53,36 +50,34 @@ final class BackgroundRate {
    *
    * @param tables the largest backlog of a database
    * @param isUrgent whether compactions must free space
+   * @param speed see {@code MachineShare.Compactions#speed}
+   * @return the time since the last check, if flushes or compactions have written in it; else 0
    */
-  synchronized void check(int tables, boolean isUrgent) {
+  synchronized long check(int tables, boolean isUrgent, double speed) {
     long now = System.nanoTime();
     long written = writtenSinceCheck.getAndSet(0);
-    long last = (long) (written * 1e9 / Math.max(1, now - checkedAt));
+    long elapsed = Math.max(1, now - checkedAt);
+    long last = (long) (written * 1e9 / elapsed);
     checkedAt = now;
     writtenPerSecond += (last - writtenPerSecond) / FADING_CHECKS;
     paced =
-        isUrgent ? CompactionPace.UNLIMITED : CompactionPace.ofBackground(writtenPerSecond, tables);
+        isUrgent || !yields
+            ? CompactionPace.UNLIMITED
+            : CompactionPace.ofBackground(writtenPerSecond, tables, speed);
     apply();
     if (!isUrgent) {
-      yieldIfDue(written);
       warnIfBehind(tables);
     }
-  }
-
-  private void yieldIfDue(long written) {
-    bytesUntilYield -= written;
-    if (bytesUntilYield < 0) {
-      bytesUntilYield = Long.MAX_VALUE;
-      var unused = Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
-    }
+    long before = passedBytes;
+    passedBytes = closed ? before : limiter.getTotalBytesThrough();
+    return passedBytes == before ? 0 : elapsed;
   }
 
   private void warnIfBehind(int tables) {
     if (tables >= WARNING_TABLES && !hasWarned) {
       log.warn(
           "The compactions of RocksDB are behind, so writes are limited to {} MiB a second. Raise"
-              + " RocksEngine.Builder.threads. If other work keeps all processors busy, also set"
-              + " compactionsYield(false).",
+              + " RocksEngine.Builder.threads, or use a faster disk.",
           CompactionPace.ofWrites(tables) >> 20);
     }
     hasWarned = tables >= WARNING_TABLES || (hasWarned && tables > CompactionPace.NORMAL_TABLES);

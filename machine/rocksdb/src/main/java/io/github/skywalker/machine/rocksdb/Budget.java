@@ -70,9 +70,6 @@ final class Budget {
   /** Tables go to the disk in such parts, so that no sync of the log waits behind a whole one. */
   private static final int SYNCED_BYTES = 512 << 10;
 
-  /** RocksDB stops writes at this number of tables in level 0, which is its default. */
-  private static final int STOPPING_TABLES = 36;
-
   private static final int LARGE_BLOCK_BYTES = 256 << 10;
   private static final int SMALL_BLOCK_BYTES = 4 << 10;
 
@@ -190,9 +187,14 @@ final class Budget {
     }
     bufferLimit = Math.min(maxBufferBytes(), limit);
     commits.limitTo(limit / 2);
-    background.check(
-        databases.stream().mapToInt(RocksFiles::backlogTables).max().orElse(0),
-        limit != Long.MAX_VALUE);
+    long worked =
+        background.check(
+            databases.stream().mapToInt(RocksFiles::backlogTables).max().orElse(0),
+            limit != Long.MAX_VALUE,
+            volumes.keySet().stream().mapToDouble(MachineShare::compactionSpeed).min().orElse(1));
+    if (worked > 0) {
+      volumes.keySet().forEach(share -> share.compacted(worked));
+    }
   }
 
   private long maxBufferBytes() {
@@ -231,8 +233,10 @@ final class Budget {
         .setRateLimiter(background.limiter)
         .setBytesPerSync(SYNCED_BYTES)
         // WriteDelay slows writes down. RocksDB would refuse them all from its own threshold on.
-        .setLevel0SlowdownWritesTrigger(STOPPING_TABLES)
-        .setLevel0StopWritesTrigger(STOPPING_TABLES)
+        .setLevel0SlowdownWritesTrigger(CompactionPace.STOPPING_TABLES)
+        .setLevel0StopWritesTrigger(CompactionPace.STOPPING_TABLES)
+        .setSoftPendingCompactionBytesLimit(CompactionPace.STOPPING_BYTES)
+        .setHardPendingCompactionBytesLimit(CompactionPace.STOPPING_BYTES)
         .setMaxOpenFiles(filesPerDatabase)
         .setTableCacheNumshardbits(0) // Each shard would round its part of the limit up.
         .setAllowFAllocate(false)

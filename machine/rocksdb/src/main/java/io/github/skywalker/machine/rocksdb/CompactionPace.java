@@ -2,7 +2,8 @@ package io.github.skywalker.machine.rocksdb;
 
 /**
  * The rates of background work and of writes, by the backlog of compactions. The backlog is the
- * number of tables in level 0, which RocksDB begins to compact at four.
+ * number of tables in level 0, which RocksDB begins to compact at four, or the same part of its
+ * limit for the bytes that wait for a compaction in any level.
  *
  * <p>At full speed, a compaction takes a processor and the disk from requests for seconds. So it
  * runs only as fast as the writes need, and faster as the backlog grows. If that does not suffice,
@@ -15,6 +16,12 @@ final class CompactionPace {
 
   /** The largest backlog at which neither rate changes. */
   static final int NORMAL_TABLES = 6;
+
+  /** RocksDB stops writes at this number of tables in level 0, which is its default. */
+  static final int STOPPING_TABLES = 36;
+
+  /** RocksDB also stops writes if this much waits for compactions, which is its default. */
+  static final long STOPPING_BYTES = 256L << 30;
 
   /** The rate of background work without writes. */
   private static final long LEAST_BACKGROUND = 24 << 20;
@@ -33,10 +40,19 @@ final class CompactionPace {
 
   private CompactionPace() {}
 
-  /** Returns the bytes per second for all flushes and compactions of an engine. */
-  static long ofBackground(long writtenPerSecond, int tables) {
+  /** Returns the backlog of a database, in tables. */
+  static int backlog(int tablesInLevel0, long pendingBytes) {
+    return (int) Math.max(tablesInLevel0, pendingBytes / (STOPPING_BYTES / STOPPING_TABLES));
+  }
+
+  /**
+   * Returns the bytes per second for all flushes and compactions of an engine.
+   *
+   * @param speed the multiple of the needed rate that the budget of the node allows
+   */
+  static long ofBackground(long writtenPerSecond, int tables, double speed) {
     double needed = Math.max(LEAST_BACKGROUND, (double) AMPLIFICATION * writtenPerSecond);
-    return (long) Math.min(UNLIMITED, needed * factor(tables - NORMAL_TABLES));
+    return (long) Math.min(UNLIMITED, needed * Math.max(speed, factor(tables - NORMAL_TABLES)));
   }
 
   /** Returns the bytes per second for the writes to one database. */

@@ -103,9 +103,8 @@ public final class RocksEngine implements AutoCloseable {
     }
 
     /**
-     * Sets whether compactions get the lowest processor priority on Linux, so that requests do not
-     * wait for them. If other threads keep all processors busy for minutes, writes then slow down.
-     * The priority is that of all users of RocksDB in the process, and cannot be raised again.
+     * Sets whether flushes and compactions slow down while the requests of the node are delayed.
+     * They never get slower than the writes need. With false, they always run at full speed.
      * Default: true.
      */
     public Builder compactionsYield(boolean yields) {

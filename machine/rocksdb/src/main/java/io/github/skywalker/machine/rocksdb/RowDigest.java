@@ -11,10 +11,15 @@ import java.util.List;
 
 /** The SHA-256 of all rows of a {@link RocksMachine}. All releases must compute it alike. */
 record RowDigest(RocksSnapshot snapshot) implements StateDigest {
-  private static final int PAGE_ROWS = 4096;
+  private static final int PAGE_ROWS = 512;
 
   @Override
   public byte[] compute() throws IOException {
+    return compute(() -> {});
+  }
+
+  @Override
+  public byte[] compute(Runnable pause) throws IOException {
     Hasher hash = Hashing.sha256().newHasher();
     try {
       List<Row> page = snapshot.page(Transaction.FIRST, Transaction.END, PAGE_ROWS);
@@ -22,6 +27,7 @@ record RowDigest(RocksSnapshot snapshot) implements StateDigest {
         for (Row row : page) {
           hash.putInt(row.key().length).putInt(row.value().length);
           hash.putBytes(row.key()).putBytes(row.value());
+          pause.run();
         }
         byte[] next = Keys.after(page.get(page.size() - 1).key());
         page = snapshot.page(next, Transaction.END, PAGE_ROWS);

@@ -31,7 +31,11 @@ final class SharedVolume {
 
   private volatile long wantedUntil = System.nanoTime();
 
+  /** The last {@link MachineShare#requestsForSpace} that was followed. */
+  private long requestsForSpace;
+
   SharedVolume(VolumeLimits limits, MachineShare share) {
+    this.requestsForSpace = share.requestsForSpace();
     this.share = share;
     this.limits = limits;
   }
@@ -65,6 +69,10 @@ final class SharedVolume {
 
   /** Pauses, continues or starts the compactions of all databases on this volume. */
   void check(Collection<RocksFiles> databases, long freeOnDisk) {
+    if (share.requestsForSpace() != requestsForSpace) {
+      requestsForSpace = share.requestsForSpace();
+      wantDeletedSpace();
+    }
     long free = share.within(freeOnDisk);
     Map<RocksFiles, Demand> demands = new LinkedHashMap<>();
     if (free >= limits.ampleBytes()) {

@@ -35,7 +35,10 @@ final class WriteDelay {
 
   /** The database must be open. Thread: any. */
   int measure() throws RocksDBException {
-    int now = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+    int now =
+        CompactionPace.backlog(
+            Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0")),
+            db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"));
     tables = now;
     return now;
   }

@@ -19,10 +19,11 @@ final class CompactionPaceTest {
       long next = CompactionPace.ofWrites(tables + 1);
       assertTrue(next <= writes && next > writes / 2 && next >= 1 << 20, "at " + tables);
       assertTrue(
-          CompactionPace.ofBackground(0, tables + 1) >= CompactionPace.ofBackground(0, tables));
+          CompactionPace.ofBackground(0, tables + 1, 1)
+              >= CompactionPace.ofBackground(0, tables, 1));
     }
     assertEquals(CompactionPace.UNLIMITED, CompactionPace.ofWrites(8));
-    assertEquals(CompactionPace.UNLIMITED, CompactionPace.ofBackground(0, 35));
+    assertEquals(CompactionPace.UNLIMITED, CompactionPace.ofBackground(0, 35, 1));
   }
 
   @Test
@@ -30,16 +31,16 @@ final class CompactionPaceTest {
     NativeLibrary.load(null);
     BackgroundRate rate = new BackgroundRate(false);
     try {
-      rate.check(0, false);
+      rate.check(0, false, 1);
       long paced = rate.limiter.getBytesPerSecond();
-      assertEquals(CompactionPace.ofBackground(0, 0), paced);
+      assertEquals(CompactionPace.ofBackground(0, 0, 1), paced);
 
       rate.beginWait();
-      rate.check(0, false);
+      rate.check(0, false, 1);
       assertEquals(CompactionPace.UNLIMITED, rate.limiter.getBytesPerSecond());
       rate.endWait();
       assertEquals(paced, rate.limiter.getBytesPerSecond());
-      rate.check(0, true);
+      rate.check(0, true, 1);
       assertEquals(CompactionPace.UNLIMITED, rate.limiter.getBytesPerSecond());
     } finally {
       rate.close();
@@ -66,5 +67,22 @@ final class CompactionPaceTest {
       assertTrue(System.nanoTime() - begun >= 125_000_000);
       assertTrue(delay.batchBytes() < 200_000);
     }
+  }
+
+  @Test
+  void bytesThatWaitInDeeperLevelsSlowWritesDownBeforeRocksDbStopsThem() {
+    int half = CompactionPace.backlog(1, CompactionPace.STOPPING_BYTES / 2);
+
+    assertEquals(CompactionPace.STOPPING_TABLES / 2, half);
+    assertTrue(CompactionPace.ofWrites(half) <= 4 << 20);
+    assertEquals(7, CompactionPace.backlog(7, 1 << 30));
+  }
+
+  @Test
+  void theBudgetOfTheNodeRaisesTheRateButNeverLowersIt() {
+    assertEquals(3 * CompactionPace.ofBackground(0, 0, 1), CompactionPace.ofBackground(0, 0, 3));
+    assertEquals(CompactionPace.ofBackground(0, 20, 1), CompactionPace.ofBackground(0, 20, 3));
+    assertEquals(
+        CompactionPace.UNLIMITED, CompactionPace.ofBackground(0, 0, Double.POSITIVE_INFINITY));
   }
 }

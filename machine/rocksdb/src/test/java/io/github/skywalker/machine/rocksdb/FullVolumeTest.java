@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes whose state fills small volumes. Rules C13 to C15. */
+/** Whole nodes whose state fills small volumes. Rules C13 to C15, C19. */
 @Tag("long")
 @Tag("real-time")
 class FullVolumeTest {
@@ -294,10 +294,10 @@ class FullVolumeTest {
     long free = freeBytes(members.get(2));
     assertTrue(free > RESERVE_BYTES / 8, free + " bytes are left");
 
-    // Each further instance lets the others take a new checkpoint, after their compactions.
+    // No further instance follows, and the other disks have no need to compact.
+    assertTrue(run(List.of("empty")));
     Await.slowly(120, "the return of the member")
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> run(List.of("empty")) && nodes.get(2).health().warnings().isEmpty());
+        .until(() -> nodes.get(2).health().warnings().isEmpty());
 
     awaitHealth();
     assertEquals("absent", ask(nodes.get(2), 15));

@@ -214,6 +214,15 @@ final class ClusterWatch {
     json.put("diskBytes", report.diskBytes());
     json.put("freeDiskBytes", report.freeDiskBytes());
     json.put("figures", figures.values());
+    Map<String, List<Double>> background = new LinkedHashMap<>();
+    statistics
+        .background()
+        .forEach(
+            (kind, job) ->
+                background.put(
+                    kind.name(),
+                    List.of(figures.background().getOrDefault(kind, 0.0), job.share())));
+    json.put("background", background);
     return json;
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeStatistics.Durations;
 import io.github.skywalker.api.Status;
@@ -8,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,13 +35,15 @@ final class History {
    * @param lag the number of instances by which the node is behind, in the group where it is
    *     highest
    * @param logBytes the size of the log
+   * @param background the part of the time in which each kind of background work has run
    */
   record Figures(
       @Nullable Double rate,
       @Nullable Double median,
       @Nullable Double slow,
       long lag,
-      long logBytes) {
+      long logBytes,
+      Map<BackgroundJob, Double> background) {
 
     List<@Nullable Object> values() {
       return Arrays.asList(rate, median, slow, lag, logBytes);
@@ -84,14 +88,29 @@ final class History {
     long logBytes = report.statistics().log().sizeBytes();
     // A node that was started again counts from 0.
     if (before == null || report.uptime().compareTo(before.report.uptime()) < 0) {
-      return new Figures(null, null, null, lag, logBytes);
+      return new Figures(null, null, null, lag, logBytes, Map.of());
     }
     double seconds = (nanos - before.nanos) / 1e9;
     long done = executed(report) - executed(before.report);
     Durations from = before.report.statistics().proposals().latency();
     Durations to = report.statistics().proposals().latency();
+    Map<BackgroundJob, Double> background = new EnumMap<>(BackgroundJob.class);
+    report
+        .statistics()
+        .background()
+        .forEach(
+            (kind, job) -> {
+              Duration earlier =
+                  before.report.statistics().background().getOrDefault(kind, job).worked();
+              background.put(kind, job.worked().minus(earlier).toNanos() / 1e9 / seconds);
+            });
     return new Figures(
-        done / seconds, quantile(from, to, 0.5), quantile(from, to, 0.99), lag, logBytes);
+        done / seconds,
+        quantile(from, to, 0.5),
+        quantile(from, to, 0.99),
+        lag,
+        logBytes,
+        background);
   }
 
   private static long executed(NodeReport report) {

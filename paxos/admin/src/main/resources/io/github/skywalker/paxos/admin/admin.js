@@ -140,6 +140,7 @@ function show(state) {
   const names = new Map(nodes.map(node => [node.id, nodeName(node.id, "Node ")]));
   charts.forEach(chart => chart.update(samples, names));
   match($("nodes").tBodies[0], nodes, node => node.id, () => row($("nodes"), 9), showNode);
+  match($("background").tBodies[0], nodes.filter(node => node.background?.DIGEST), node => node.id, () => row($("background"), 8), showBackground);
   showBacklogs($("consumers"), state.feeds?.consumers);
   showBacklogs($("targets"), state.feeds?.targets);
   match($("source"), nodes, node => node.id, node => new Option(nodeName(node.id, "node "), node.id), () => {});
@@ -197,6 +198,22 @@ function showNode(line, node) {
   fill(log, bytes(figures[4]), node.checkpointBytes ? `checkpoints ${bytes(node.checkpointBytes)}` : "");
   fill(disk, node.diskBytes ? bytes(node.freeDiskBytes) : "–", node.diskBytes ? `of ${bytes(node.diskBytes)}` : "");
   fill(since, uptime(node.uptime));
+}
+
+const JOBS = ["CATCH_UP", "TRANSFER", "CHECKPOINT", "BACKUP", "COMPACTION", "DIGEST", "VERIFICATION"];
+
+function showBackground(line, node) {
+  fill(line.cells[0], nodeName(node.id, "Node "));
+  JOBS.forEach((job, i) => {
+    const cell = line.cells[i + 1];
+    const [used, share] = node.background[job].map(part => 100 * Math.min(1, part));
+    fill(cell, `${count(used)} of ${count(share)} %`);
+    const content = cell.firstElementChild;
+    if (!content.querySelector(".bar")) content.lastElementChild.before(element("div", "bar", "", element("i", "used"), element("i")));
+    const [allowed, taken] = content.querySelector(".bar").children;
+    allowed.style.width = `${share}%`;
+    taken.style.width = `${used}%`;
+  });
 }
 
 /** Fills the table of consumers or of targets. An empty table is hidden. */

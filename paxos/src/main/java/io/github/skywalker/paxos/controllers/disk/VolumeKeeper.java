@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos.controllers.disk;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.budget.WorkBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
@@ -12,6 +14,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.peers.FullDisks;
+import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.space.Demands;
@@ -87,7 +90,7 @@ public final class VolumeKeeper {
   private boolean isTrimmingLogged;
 
   /** Creates the keeper of a node, with a view of its open groups. */
-  public VolumeKeeper(NodeServices services, Map<Integer, Group> groups) throws IOException {
+  public VolumeKeeper(NodeServices services, Map<Integer, Group> groups) {
     NodeOptions options = services.resources().options();
     this.resources = services.resources();
     this.self = options.self();
@@ -99,10 +102,7 @@ public final class VolumeKeeper {
     this.transfers = services.peers().checkpoints().progress();
     this.turns = new CheckpointTurns(clock);
     this.plan = new VolumePlan(options.diskReserveBytes());
-    this.share =
-        options.storage() == NodeOptions.Storage.MEMORY
-            ? new MachineShare()
-            : resources.world().machineShare(options.dataDirectory());
+    this.share = resources.machineShare();
     this.reviewAt = clock.nanos();
     this.tally =
         resources
@@ -145,6 +145,11 @@ public final class VolumeKeeper {
   public void afterBeat() {
     if (!hasBegun) {
       hasBegun = true;
+      synchronized (plan) {
+        if (!isClosed) {
+          share.add(plan, new Compactions(loops.work()));
+        }
+      }
       tally.update();
       divide(false, Set.of());
       settledAtBatch = -1;
@@ -180,7 +185,7 @@ public final class VolumeKeeper {
   public void close() {
     synchronized (plan) {
       isClosed = true;
-      share.withhold(plan, 0);
+      share.remove(plan);
     }
   }
 
@@ -297,6 +302,22 @@ public final class VolumeKeeper {
       log.warn("Node {}: {}.", self, warning());
     } else if (wasFull && !isFull) {
       log.warn("Node {}: the disk has space for a larger state again.", self);
+    }
+  }
+
+  /** Lets the compactions on this volume follow the budget of the node. */
+  private record Compactions(BackgroundWork work) implements MachineShare.Compactions {
+    @Override
+    public double speed() {
+      double part = work.share(BackgroundJob.COMPACTION);
+      return part == 1
+          ? Double.POSITIVE_INFINITY
+          : part / WorkBudget.minimum(BackgroundJob.COMPACTION);
+    }
+
+    @Override
+    public void worked(long nanos) {
+      work.worked(BackgroundJob.COMPACTION, nanos);
     }
   }
 

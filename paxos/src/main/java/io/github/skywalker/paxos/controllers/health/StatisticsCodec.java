@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import com.google.common.collect.Iterables;
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.FeedStatistics;
 import io.github.skywalker.api.FeedStatistics.Backlog;
 import io.github.skywalker.api.FeedStatistics.Lag;
@@ -17,6 +18,7 @@ import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.DurationTotals;
 import io.github.skywalker.proto.FeedTotals;
+import io.github.skywalker.proto.JobTotals;
 import io.github.skywalker.proto.NodeTotals;
 import io.github.skywalker.proto.QueueTotals;
 import java.time.Duration;
@@ -71,6 +73,16 @@ public final class StatisticsCodec {
         .proposals()
         .results()
         .forEach((status, count) -> out.putResults(status.name(), count));
+    statistics
+        .background()
+        .forEach(
+            (kind, job) ->
+                out.putBackground(
+                    kind.name(),
+                    JobTotals.newBuilder()
+                        .setWorkedNanos(job.worked().toNanos())
+                        .setShare(job.share())
+                        .build()));
     for (Queue queue : statistics.queues()) {
       out.addQueues(
           QueueTotals.newBuilder()
@@ -154,7 +166,20 @@ public final class StatisticsCodec {
             in.getRefused()),
         Optional.empty(),
         read(in.getFeeds()),
-        new Repairs(repairs, in.getRebuilding(), in.getDisputed()));
+        new Repairs(repairs, in.getRebuilding(), in.getDisputed()),
+        readJobs(in));
+  }
+
+  private static Map<BackgroundJob, NodeStatistics.Job> readJobs(NodeTotals in) {
+    Map<BackgroundJob, NodeStatistics.Job> jobs = new EnumMap<>(BackgroundJob.class);
+    for (BackgroundJob kind : BackgroundJob.values()) {
+      JobTotals job = in.getBackgroundMap().get(kind.name());
+      if (job != null) {
+        jobs.put(
+            kind, new NodeStatistics.Job(Duration.ofNanos(job.getWorkedNanos()), job.getShare()));
+      }
+    }
+    return jobs;
   }
 
   private static FeedStatistics read(FeedTotals in) {

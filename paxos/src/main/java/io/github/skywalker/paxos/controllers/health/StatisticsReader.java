@@ -73,7 +73,8 @@ public final class StatisticsReader {
                 + services.resources().loops().droppedMessages()),
         certificate.expiry(),
         sums.feeds(),
-        new Repairs(events.repairs, sums.rebuilding(), sums.inDispute()));
+        new Repairs(events.repairs, sums.rebuilding(), sums.inDispute()),
+        services.resources().loops().work().statistics());
   }
 
   private Groups groups(GroupTotals.Figures sums) {

@@ -136,7 +136,11 @@ public final class CatalogCommands {
   private CatalogResult space(CatalogNode reported) {
     CatalogNode node = state.node(reported.getMember().getNode());
     if (node != null) {
-      state.put(node.toBuilder().setLacksSpace(reported.getLacksSpace()).build());
+      state.put(
+          node.toBuilder()
+              .setLacksSpace(reported.getLacksSpace())
+              .setLacksFiles(reported.getLacksFiles())
+              .build());
     }
     return DONE;
   }
@@ -216,6 +220,14 @@ public final class CatalogCommands {
               + " replicas needs "
               + (asked.getReplicas() - WitnessBounds.most(asked.getReplicas()))
               + " nodes that are not witnesses. Start more of them, or ask for fewer replicas");
+    }
+    long withRoom = sites.stream().filter(Placement.Site::hasSpace).count();
+    if (asked.getNeedsRoom() && withRoom <= asked.getReplicas() / 2) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "a majority of the replicas of a new group needs nodes with room, but "
+              + String.join(", and ", NodeShortages.describe(state))
+              + ". Repair that, or add nodes");
     }
     CatalogGroup catalog = Objects.requireNonNull(state.group(Catalog.GROUP));
     List<Integer> members =

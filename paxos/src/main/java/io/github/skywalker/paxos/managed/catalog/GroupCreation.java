@@ -16,7 +16,8 @@ public final class GroupCreation {
             .setName(checkName(name))
             .setType(type)
             .setReplicas(checkReplicas(replicas))
-            .setLimit(limit);
+            .setLimit(limit)
+            .setNeedsRoom(view.hasFormat6());
     view.catalog()
         .nodes()
         .map(node -> node.getMember().getNode())

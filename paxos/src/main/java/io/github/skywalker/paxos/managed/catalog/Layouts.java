@@ -211,7 +211,7 @@ public final class Layouts {
             .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
             .limit(MAX_NOTES)
             .flatMap(group -> nodesWithoutRoom(state, group, usable, disks.get()));
-    return Stream.concat(fullNodes(state), waiting);
+    return Stream.concat(NodeShortages.describe(state).stream(), waiting);
   }
 
   private static Stream<String> nodesWithoutRoom(
@@ -230,17 +230,5 @@ public final class Layouts {
         ? Stream.empty()
         : Stream.of(
             "the nodes " + small + " have no room for the group \"" + group.getName() + '"');
-  }
-
-  private static Stream<String> fullNodes(CatalogState state) {
-    List<Integer> full =
-        state
-            .nodes()
-            .filter(CatalogNode::getLacksSpace)
-            .map(node -> node.getMember().getNode())
-            .toList();
-    return full.isEmpty()
-        ? Stream.empty()
-        : Stream.of("the nodes " + full + " get no further replicas, because their disks are full");
   }
 }

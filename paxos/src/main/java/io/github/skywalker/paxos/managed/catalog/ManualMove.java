@@ -128,6 +128,9 @@ public final class ManualMove {
     if (group.hasSize() && DiskLoad.reportOf(target) == null) {
       return "node " + to + " has not reported its free space yet. Repeat the call";
     }
+    if (target.getLacksFiles()) {
+      return "node " + to + " is near its limit of open files. Look at the health of that node";
+    }
     if (target.getLacksSpace() || !hasRoom()) {
       return "node "
           + to

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
 import io.github.skywalker.examples.benchmark.meter.Allocation;
+import io.github.skywalker.examples.benchmark.meter.LiveHeap;
 import io.github.skywalker.examples.benchmark.meter.ProcessCpu;
 import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import java.io.BufferedReader;
@@ -101,6 +102,7 @@ public final class NodeProcess {
         LoadTotals answers = endpoint.finish();
         yield join(answers.done()) + ";" + join(answers.unknown());
       }
+      case "heap" -> String.valueOf(LiveHeap.bytes());
       case "threads" -> ThreadTimes.ofThisProcess().toString();
       case "digests" -> join(endpoint.digests().get(0));
       default -> ChildProcess.TROUBLE + "unknown request: " + word;

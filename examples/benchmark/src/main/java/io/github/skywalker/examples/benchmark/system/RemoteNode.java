@@ -90,6 +90,11 @@ public final class RemoteNode implements Endpoint {
     return ThreadTimes.parse(child.ask("threads"));
   }
 
+  /** Collects the garbage, and returns the size of the remaining objects. */
+  public long heapBytes() throws IOException {
+    return Long.parseLong(child.ask("heap"));
+  }
+
   /** Lets the node close and its process exit, without waiting. */
   public void beginToClose() throws IOException {
     child.endInput();

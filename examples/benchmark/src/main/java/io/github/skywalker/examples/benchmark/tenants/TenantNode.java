@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.tenants;
 
+import io.github.skywalker.examples.benchmark.meter.LiveHeap;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -54,15 +55,10 @@ final class TenantNode implements Closeable {
           switch (line) {
             case "ready" -> isReady.getAsBoolean() ? 1 : 0;
             case "cpu" -> ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
-            case "heap" -> liveBytes();
+            case "heap" -> LiveHeap.bytes();
             default -> throw new IOException("Unknown request: " + line);
           });
     }
-  }
-
-  private static long liveBytes() {
-    ManagementFactory.getMemoryMXBean().gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
   boolean isReady() throws IOException {

@@ -66,12 +66,18 @@ final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
 
   @Override
   public byte[] compute() throws IOException {
+    return compute(() -> {});
+  }
+
+  @Override
+  public byte[] compute(Runnable pause) throws IOException {
     Hasher hash = Hashing.sha256().newHasher();
     visit(
         (key, value) -> {
           ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
           hash.putBytes(lengths.putInt(key.length).putInt(value.length).flip());
           hash.putBytes(key).putBytes(value);
+          pause.run();
         });
     return hash.hash().asBytes();
   }

@@ -72,12 +72,18 @@ record Image(byte[] header, List<Znode> nodes) implements Checkpoint.Snapshot, S
   /** Sums the hashes of all nodes, so the result does not depend on their order. */
   @Override
   public byte[] compute() {
+    return compute(() -> {});
+  }
+
+  @Override
+  public byte[] compute(Runnable pause) {
     long sum = Hashing.farmHashFingerprint64().hashBytes(header).asLong();
     Encoder bytes = new Encoder();
     for (Znode node : nodes) {
       bytes.truncate(0);
       node.writeTo(bytes);
       sum += Hashing.farmHashFingerprint64().hashBytes(bytes.toArray()).asLong();
+      pause.run();
     }
     return Longs.toByteArray(sum);
   }

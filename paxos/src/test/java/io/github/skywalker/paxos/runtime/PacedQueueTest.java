@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +11,7 @@ import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
 /** Sending at a rate of 1,000 bytes per second. */
-class TransferRateTest {
+class PacedQueueTest {
 
   private static final long SECOND = 1_000_000_000;
   private static final long BYTES_PER_SECOND = 1_000;
@@ -45,7 +46,8 @@ class TransferRateTest {
         public void close() {}
       };
 
-  private final TransferRate pace = new TransferRate(loop, () -> now, BYTES_PER_SECOND);
+  private final BackgroundWork work = new BackgroundWork(() -> now);
+  private final PacedQueue pace = new PacedQueue(loop, () -> now, work, BYTES_PER_SECOND);
 
   private void run() {
     for (Due due = waiting.poll(); due != null; due = waiting.poll()) {
@@ -56,6 +58,7 @@ class TransferRateTest {
 
   private void send(String what, long bytes) {
     pace.execute(
+        BackgroundJob.TRANSFER,
         () -> {
           sent.add(what + " at " + (now / SECOND));
           pace.sent(bytes);
@@ -65,6 +68,7 @@ class TransferRateTest {
   /** Sends pieces as to a node that lags: it asks for the next piece when it has the last one. */
   private void stream(int pieces) {
     pace.execute(
+        BackgroundJob.TRANSFER,
         () -> {
           sent.add("piece at " + now / SECOND);
           pace.sent(2 * BYTES_PER_SECOND);
@@ -97,5 +101,42 @@ class TransferRateTest {
     stream(2);
     run();
     assertEquals(List.of("piece at 107", "piece at 109"), sent);
+  }
+
+  /** Adds pieces of 10 ms to a node whose loop is always late. */
+  private void addPiecesOnABusyNode(int count) {
+    for (int period = 0; period < 20; period++) {
+      work.ranTaskDueAt(now - SECOND);
+      now += SECOND / 10;
+    }
+    for (int i = 0; i < count; i++) {
+      pace.execute(
+          BackgroundJob.TRANSFER,
+          () -> {
+            work.ranTaskDueAt(now - SECOND);
+            now += SECOND / 100;
+          });
+    }
+  }
+
+  @Test
+  void aBusyNodeGivesThePiecesAFifthOfTheTime() {
+    addPiecesOnABusyNode(100);
+    long begun = now;
+    run();
+    assertEquals(5, (now - begun) / (double) SECOND, 0.1);
+  }
+
+  @Test
+  void aCloseEndsThePauseWithoutItsTimer() {
+    addPiecesOnABusyNode(3);
+    long begun = now;
+    waiting.remove().task.run();
+    waiting.clear(); // A loop that closes drops its timers.
+
+    work.end();
+    run();
+
+    assertEquals(3 * SECOND / 100, now - begun);
   }
 }
