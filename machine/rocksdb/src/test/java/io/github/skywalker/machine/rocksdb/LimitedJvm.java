@@ -19,8 +19,15 @@ final class LimitedJvm {
 
   private final List<String> jars = new ArrayList<>();
 
-  /** Packs the classes into jars, as deployed. A class in a directory needs a free descriptor. */
+  private final int openFiles;
+
   LimitedJvm(Path directory) throws IOException {
+    this(directory, OPEN_FILES);
+  }
+
+  /** Packs the classes into jars, as deployed. A class in a directory needs a free descriptor. */
+  LimitedJvm(Path directory, int openFiles) throws IOException {
+    this.openFiles = openFiles;
     for (String entry : Splitter.on(File.pathSeparator).omitEmptyStrings().split(Jvm.CLASS_PATH)) {
       Path classes = Path.of(entry);
       jars.add(
@@ -44,7 +51,7 @@ final class LimitedJvm {
   }
 
   Jvm of(Class<?> main, Object... arguments) {
-    List<String> wrapper = new ArrayList<>(List.of("prlimit", "--nofile=" + OPEN_FILES));
+    List<String> wrapper = new ArrayList<>(List.of("prlimit", "--nofile=" + openFiles));
     if (System.getProperty("user.name").equals("root")) {
       wrapper.addAll(
           List.of("setpriv", "--inh-caps=-all", "--bounding-set=-dac_override,-dac_read_search"));
