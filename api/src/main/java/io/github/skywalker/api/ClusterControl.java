@@ -94,7 +94,8 @@ public interface ClusterControl {
 
   /**
    * Moves the mastership of a group, like {@link NodeControl#moveMaster}. The call works on every
-   * node: it is passed on to the master.
+   * node: it is passed on to the master. It succeeds when the member leads, and ends with {@link
+   * Status#TIMEOUT} if that takes four leases.
    *
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master

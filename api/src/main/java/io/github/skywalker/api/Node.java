@@ -332,7 +332,7 @@ public interface Node extends AutoCloseable {
    *
    * @param timeout the longest time to wait for machines and callbacks
    * @return whether the node has stopped completely; false if a machine or callback has not
-   *     returned, or has called this method
+   *     returned, or has called this method. A later call returns true when it has returned.
    */
   default boolean close(Duration timeout) {
     close();

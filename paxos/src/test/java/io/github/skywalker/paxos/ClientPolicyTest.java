@@ -13,9 +13,11 @@ import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedListener;
+import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.Mirror;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.PrefixPolicy;
 import io.github.skywalker.api.ProposeOptions;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -274,5 +277,67 @@ final class ClientPolicyTest {
     Throwable why = assertThrows(CompletionException.class, subscription.ended()::join).getCause();
     assertEquals(FeedException.Reason.REFUSED, assertInstanceOf(FeedException.class, why).reason());
     assertEquals(List.of("own/1"), seen.all);
+  }
+
+  /** Notes its calls, and leaves out a group that is refused. */
+  private static final class Copy implements Mirror {
+    final List<String> calls = new ArrayList<>();
+
+    @Override
+    public void clear(String group) {
+      calls.add("clear");
+    }
+
+    @Override
+    public byte[] question(String group, byte[] from) {
+      return from;
+    }
+
+    @Override
+    public Optional<byte[]> load(String group, byte[] page) {
+      calls.add("load");
+      return Optional.empty();
+    }
+
+    @Override
+    public void onEvent(FeedEvent event) {
+      calls.add(text(event.value()));
+    }
+
+    @Override
+    public Optional<FeedPosition> onError(FeedException error) {
+      calls.add(error.reason().name());
+      return Optional.empty();
+    }
+  }
+
+  @Test
+  void aMirrorOfATypeLoadsAnIdleGroupAgainWhenItsRightReturns() {
+    Copy copy = new Copy();
+    client.feeds().type(EmittingList.TYPE).mirror(copy).started().join();
+
+    policy = PrefixPolicy.builder().build();
+    Wait.seconds(20).until(() -> copy.calls.contains("REFUSED"));
+    policy = OWN;
+
+    Wait.seconds(20).until(() -> copy.calls.lastIndexOf("load") > copy.calls.indexOf("REFUSED"));
+    cluster.node(0).group("own/1").propose(bytes("later")).join();
+    Wait.seconds(20).until(() -> copy.calls.contains("later"));
+    assertEquals(
+        List.of("clear", "load", "REFUSED", "clear", "clear", "load", "later"), copy.calls);
+  }
+
+  @Test
+  void aSubscriptionToATypeGetsTheEventsThatItMissedWithoutItsRight() {
+    Copy listener = new Copy();
+    client.feeds().type(EmittingList.TYPE).listen(listener).started().join();
+
+    policy = PrefixPolicy.builder().build();
+    cluster.node(0).group("own/1").propose(bytes("meanwhile")).join();
+    Wait.seconds(20).until(() -> listener.calls.contains("REFUSED"));
+    policy = OWN;
+
+    Wait.seconds(20).until(() -> listener.calls.size() > 1);
+    assertEquals(List.of("REFUSED", "meanwhile"), listener.calls);
   }
 }

@@ -129,4 +129,21 @@ final class CreationBurstTest {
     cluster.catalog(0).deleteGroup("a").join();
     assertEquals(Status.OK, open(group).join().status());
   }
+
+  @Test
+  void theFirstProposalsOfAClientReachTheGroupThatAnotherProcessHasCreatedAgain() {
+    GroupHandle group = client.handle("a");
+    assertEquals(Status.OK, open(group).join().status());
+    String type = cluster.catalog(0).layout().group("a").orElseThrow().type();
+    cluster.catalog(0).deleteGroup("a").join();
+    cluster.catalog(0).createGroup("a", type, 3).join();
+
+    var first = group.propose(new byte[1]);
+    var second = group.propose(new byte[1]);
+
+    assertEquals(Status.OK, first.join().status());
+    assertEquals(Status.OK, second.join().status());
+    cluster.catalog(0).deleteGroup("a").join();
+    assertEquals(Status.INVALID_NODE, group.propose(new byte[1]).join().status());
+  }
 }

@@ -209,6 +209,34 @@ class FeedTest {
   }
 
   @Test
+  void aSubscriberFallsBehindOnlyIfNoReplicaHasItsEvents() throws Exception {
+    AtomicInteger replicas = new AtomicInteger();
+    machines =
+        () ->
+            replicas.incrementAndGet() < 3
+                ? new EchoMachine()
+                : new EchoMachine() {
+                  @Override
+                  public Optional<FeedOptions> feedOptions() {
+                    return Optional.of(FeedOptions.DEFAULT);
+                  }
+                };
+    start(3, true);
+    create("a", 3);
+    List<String> all = propose("a", numbered("#" + "x".repeat(50_000), 1, 5));
+    propose("a", List.of("deletes the oldest events on two replicas"));
+
+    new Received(client.feeds().group("a").after(FeedPosition.START)).expect(all);
+    for (int node = 0; node < 3; node++) {
+      new Received(cluster.node(node).feeds().group("a").after(FeedPosition.START)).expect(all);
+    }
+
+    GroupFeed feed = client.feeds().group("a");
+    feed.trim(feed.status().join().newest()).join();
+    assertEquals(Reason.FELL_BEHIND, endOf(feed.after(FeedPosition.START)));
+  }
+
+  @Test
   void aNewConsumerLearnsOfDeletedEvents() throws Exception {
     start(1, true);
     Feed consumer = client.feeds().type(EchoMachine.TYPE).forConsumer("index");

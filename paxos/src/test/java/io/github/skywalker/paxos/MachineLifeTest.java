@@ -149,13 +149,12 @@ class MachineLifeTest {
     awaitOneClose(machines.get(CALLS.size()));
     for (int id = 0; id < CALLS.size(); id++) {
       assertEquals(List.of(), machines.get(id).sinceClose(), CALLS.get(id));
+      assertFalse(node.close(Duration.ZERO), CALLS.get(id));
       machines.get(id).release();
       awaitOneClose(machines.get(id));
     }
-    // The node unlocks its directory in the background.
-    Await.slowly(20, "the directory")
-        .ignoreException(IOException.class)
-        .until(() -> start(List.of("nothing")) != null);
+    assertTrue(node.close(Duration.ofSeconds(20)));
+    start(List.of("nothing")); // The directory is unlocked.
   }
 
   @Test

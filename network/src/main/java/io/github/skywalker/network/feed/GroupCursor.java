@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The place of a subscription in one group. Rule O3. Thread: the loop. */
 final class GroupCursor {
 
-  /** The pause between two checks whether a group that is left out still exists. */
+  /** The pause between two checks of a group that is left out. */
   private static final long LEFT_OUT_NANOS = 2_000_000_000L;
 
   final GroupKey key;
@@ -34,6 +34,10 @@ final class GroupCursor {
 
   private String name;
   private boolean isLeftOut;
+
+  /** Whether the policy has refused the last watch, or one since the group is left out. */
+  private boolean isDenied;
+
   private boolean isStopped;
 
   /** Whether the listener has taken an error since the last events. */
@@ -143,8 +147,9 @@ final class GroupCursor {
   }
 
   private void received(Result result) {
+    isDenied = result.getIsDenial() || (isLeftOut && isDenied);
     if (isLeftOut && result.getKind() != Result.Kind.NO_GROUP) {
-      reader.later(LEFT_OUT_NANOS, this::awaitDeletion);
+      reader.later(LEFT_OUT_NANOS, this::checkLeftOut);
       return;
     }
     switch (result.getKind()) {
@@ -224,13 +229,40 @@ final class GroupCursor {
         queue.addDeletion(name); // The copy would stay incomplete.
       }
       reader.noteStarted(this);
-      awaitDeletion();
+      checkLeftOut();
     }
   }
 
-  private void awaitDeletion() {
-    if (!isStopped) {
+  /** Waits for the deletion of the group, or for the return of the right to follow it. */
+  private void checkLeftOut() {
+    if (isStopped) {
+      return;
+    } else if (!isDenied) {
       watcher.await(watch);
+      return;
+    }
+    // A watch that is allowed again has no result until the group has an event.
+    reader.call(
+        () -> reader.feeds.calls.call(key, FeedCall.newBuilder().setStatus(true)),
+        this::readmit,
+        (reason, detail) -> {
+          if (reason == Reason.NO_GROUP) {
+            refused(reason, detail);
+          } else {
+            reader.later(LEFT_OUT_NANOS, this::checkLeftOut);
+          }
+        });
+  }
+
+  private void readmit(FeedAnswer status) {
+    isLeftOut = false;
+    isDenied = false;
+    if (isStopped) {
+      return;
+    } else if (pages != null) {
+      pages.restart(FeedReader.RETRY_NANOS);
+    } else {
+      reader.later(FeedReader.RETRY_NANOS, () -> followFrom(watch.getAfter()));
     }
   }
 

@@ -291,7 +291,9 @@ final class Session<T> {
   }
 
   private void foundNoGroup(GroupReply reply) {
-    if (!Replies.isDenial(reply)) {
+    if (!Replies.isDenial(reply) && isNeverAccepted(reply)) {
+      beginAgain();
+    } else if (!Replies.isDenial(reply)) {
       end(
           ProposeResult.of(Status.STOPPED, key + " was deleted"),
           ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
@@ -299,6 +301,30 @@ final class Session<T> {
       denial = reply;
       endIfDenied();
     }
+  }
+
+  /** Whether the deleted group of a name has refused the only copy of the oldest proposal. */
+  private boolean isNeverAccepted(GroupReply reply) {
+    return !key.hasId()
+        && attempts.isPresent(reply)
+        && !sent.isEmpty()
+        && reply.getSequence() == sent.element().sequence
+        && reply.getSequence() > repeatedUpTo;
+  }
+
+  /** Gives the unanswered proposals to a new session, with the present group of the name. */
+  private void beginAgain() {
+    rewind();
+    while (!toRepeat.isEmpty()) {
+      Proposal last = toRepeat.removeLast();
+      last.sequence = 0;
+      if (last.ifCancelled != null) {
+        last.end(last.ifCancelled);
+      } else {
+        unnumbered.addFirst(last);
+      }
+    }
+    enter(Phase.CLOSED, 0);
   }
 
   private void retry(GroupReply reply, long now) {

@@ -8,9 +8,11 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,9 @@ public final class Watches<T> {
     private int failures;
     private long placedAt;
 
+    /** The nodes that lack the next event, and those that they have named. */
+    private final Set<T> asked = new HashSet<>(0);
+
     private Watcher(GroupKey group, Consumer<Result> receiver) {
       this.group = group;
       this.receiver = receiver;
@@ -80,6 +85,7 @@ public final class Watches<T> {
     public void await(FeedPoll.Watch.Builder next) {
       cancel();
       watch = next;
+      asked.clear();
       place();
     }
 
@@ -119,6 +125,14 @@ public final class Watches<T> {
       if (result.getKind() == Result.Kind.ELSEWHERE) {
         retry(node, better);
         return;
+      }
+      // A replica that was short of space keeps fewer events than the others. Rule C17.
+      if (result.getKind() == Result.Kind.FELL_BEHIND) {
+        asked.add(node);
+        if (better != null && asked.add(better)) {
+          retry(node, better);
+          return;
+        }
       }
       line = null;
       watch = null;

@@ -371,7 +371,7 @@ public final class CheckpointScheduler {
     return (spaceNeeded || renews)
         && instance == kept.newest()
         && space.linkedBytes() > 0
-        && !kept.isDamaged()
+        && !kept.markers().isDamaged()
         && !applier.isStopped()
         && !inUse.mustKeep(instance);
   }
@@ -394,7 +394,7 @@ public final class CheckpointScheduler {
     if (applier.isStopped() || life.get().isWaiting()) {
       return "its machines have stopped on this node";
     }
-    if (kept.isDamaged()) {
+    if (kept.markers().isDamaged()) {
       return "its state is being rebuilt on this node";
     }
     if (!possible) {
@@ -623,7 +623,7 @@ public final class CheckpointScheduler {
     background.execute(
         () -> {
           try {
-            kept.noteDispute(instance);
+            kept.markers().noteDispute(instance);
           } catch (IOException failed) {
             log.warn("Group {}: the disputed instance cannot be recorded.", options.id(), failed);
           }

@@ -84,7 +84,7 @@ public final class CheckpointSender {
   /** Offers the newest checkpoint to a node that needs the instances from {@code from} on. */
   public void offer(int node, long from) {
     long newest = checkpoints.newest();
-    if (newest < from || checkpoints.isDamaged()) {
+    if (newest < from || checkpoints.markers().isDamaged()) {
       return;
     }
     try {

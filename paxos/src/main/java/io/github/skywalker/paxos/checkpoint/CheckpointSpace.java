@@ -197,7 +197,7 @@ public final class CheckpointSpace {
 
   /** Returns whether the checkpoints may be deleted or replaced now. */
   public boolean mayDelete() {
-    return !isClosed.getAsBoolean() && !kept.isDamaged() && !cleaner.isPaused();
+    return !isClosed.getAsBoolean() && !kept.markers().isDamaged() && !cleaner.isPaused();
   }
 
   /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */

@@ -83,7 +83,7 @@ public final class IntactCheckpoint {
       try {
         CheckpointManifest manifest = checkpoints.manifest(instance);
         GroupImage image = imageOf(manifest);
-        String mark = checkpoints.damagedFile();
+        String mark = checkpoints.markers().damagedFile();
         if (mark != null) {
           return new Found(image, StateFault.ofMark(mark));
         }

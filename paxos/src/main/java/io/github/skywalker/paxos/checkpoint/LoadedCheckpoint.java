@@ -83,7 +83,7 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public void begin() throws IOException {
-    checkpoints.noteLoading(instance);
+    checkpoints.markers().noteLoading(instance);
   }
 
   @Override
@@ -94,7 +94,7 @@ final class LoadedCheckpoint implements CheckpointSource {
   @Override
   public void end() throws IOException {
     // If a skip has arrived during the load, the files of the machines stay marked. Rules K4, K5.
-    checkpoints.noteLoadedIf(() -> !skips.get().span(instance));
+    checkpoints.markers().noteLoadedIf(() -> !skips.get().span(instance));
   }
 
   @Override

@@ -66,6 +66,11 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   /** The most nodes that are asked for the master of a group. */
   private static final int MAX_HOPS = 3;
 
+  /** The time in which a member must lead after a move. A failed election takes about one lease. */
+  private static final int TAKE_OVER_LEASES = 4;
+
+  private static final long TAKE_OVER_CHECK_NANOS = 20_000_000;
+
   private final Node node;
   private final LocalControl local;
   private final int self;
@@ -280,7 +285,42 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   @Override
   public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
-    return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS);
+    long deadline = nodeClock.nanos() + TAKE_OVER_LEASES * lease.toNanos();
+    return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS)
+        .thenCompose(
+            told -> told.isOk() ? awaitLead(group, nodeId, deadline) : completedFuture(told));
+  }
+
+  /**
+   * Waits until a member that was told to take over leads. It confirms a move to itself then. If it
+   * was too slow, and another member has won, it names that one, which is asked to hand over.
+   */
+  private CompletableFuture<ControlResult> awaitLead(int group, int to, long deadline) {
+    return transferAt(to, group, to, 1)
+        .thenCompose(
+            own -> {
+              if (own.isOk()) {
+                return completedFuture(own);
+              } else if (nodeClock.nanos() - deadline >= 0) {
+                return completedFuture(
+                    ControlResult.of(
+                        Status.TIMEOUT,
+                        "node "
+                            + to
+                            + " was told to take over, and does not lead yet: "
+                            + own.detail()));
+              }
+              int other = own.master().map(Member::nodeId).orElse(to);
+              return (other == to ? completedFuture(own) : transferAt(other, group, to, 1))
+                  .thenCompose(asked -> pause())
+                  .thenCompose(nothing -> awaitLead(group, to, deadline));
+            });
+  }
+
+  private CompletableFuture<Void> pause() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    loop.at(nodeClock.nanos() + TAKE_OVER_CHECK_NANOS, () -> over.complete(null));
+    return over;
   }
 
   /**

@@ -8,6 +8,7 @@ import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.OfflineLog;
 import io.github.skywalker.storage.OfflineRecords;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.GroupMarkers;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -107,9 +108,9 @@ public final class SurvivingNode implements Closeable {
     return checksums;
   }
 
-  /** See {@link GroupCheckpoints#disputedInstance}. */
+  /** See {@link GroupMarkers#disputedInstance}. */
   public long disputedInstance(int group) throws IOException {
-    return GroupCheckpoints.openReadOnly(node.directory(), group).disputedInstance();
+    return GroupCheckpoints.openReadOnly(node.directory(), group).markers().disputedInstance();
   }
 
   /** Returns the value of an instance; null if the log has none. */

@@ -270,7 +270,7 @@ final class WatchLine {
       }
       WatchedGroups.Place place = server.groups.find(wanted, from);
       if (place.refusal() != null) {
-        return result(Result.Kind.REFUSED, place.refusal());
+        return result(Result.Kind.REFUSED, place.refusal()).setIsDenial(true);
       } else if (place.isGone()) {
         return result(Result.Kind.NO_GROUP, "the group was deleted");
       }
@@ -279,7 +279,9 @@ final class WatchLine {
           group == null || group.applier().isStopped()
               ? result(Result.Kind.ELSEWHERE, "")
               : read(group);
-      Member better = place.better();
+      boolean lacksEvents = result != null && result.getKind() == Result.Kind.FELL_BEHIND;
+      Member better =
+          lacksEvents && group != null ? server.groups.nextReplica(group.id()) : place.better();
       if (result != null && better != null) {
         named.add(better);
         result.setBetter(better.getNode());

@@ -43,6 +43,14 @@ public interface WatchedGroups {
   /** Finds the group of a watch. */
   Place find(FeedPoll.Watch watch, Requester from);
 
+  /**
+   * Returns the running full replica of a group that follows this node, in an order that ends where
+   * it begins; null if there is none.
+   */
+  default @Nullable Member nextReplica(int group) {
+    return null;
+  }
+
   /** Returns whether a subscriber can get further groups by a change of the policy. */
   default boolean hasChangingRights(Requester from) {
     return false;

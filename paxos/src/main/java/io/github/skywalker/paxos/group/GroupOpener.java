@@ -160,7 +160,9 @@ public final class GroupOpener {
     Group opened = new Group(group, replica, kept, skips, dispute, services, onProgress);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
-      opened.applier().resumeFeed(!kept.isLoading() && !kept.isDamaged() && !returns);
+      opened
+          .applier()
+          .resumeFeed(!kept.markers().isLoading() && !kept.markers().isDamaged() && !returns);
     }
     long hint = state == null ? 0 : state.hint();
     String fault =
@@ -294,7 +296,8 @@ public final class GroupOpener {
       damage = unreadable.getMessage();
     }
     // Machines that load a checkpoint again lose their later state.
-    boolean isKept = kept != null && !kept.isLoading() && opened.applier().storesOwnState();
+    boolean isKept =
+        kept != null && !kept.markers().isLoading() && opened.applier().storesOwnState();
     long applied = isKept ? opened.applier().heldUpTo() : 0;
     String fault = kept == null ? null : restore(store, kept, hint, losses, replica, opened);
     try {
@@ -349,7 +352,7 @@ public final class GroupOpener {
       Replica replica,
       Group opened)
       throws IOException {
-    boolean trusted = !kept.isLoading(); // Rule C6.
+    boolean trusted = !kept.markers().isLoading(); // Rule C6.
     // Only a checkpoint replaces a stored state, so the whole log is of no use to such machines.
     long leastCheckpoint = !trusted && opened.applier().heldUpTo() > 0 ? 1 : 0;
     IntactCheckpoint.Found found =
@@ -362,7 +365,7 @@ public final class GroupOpener {
                     ? IntactCheckpoint.Use.by(opened.applier().firstMachines(), instance)
                     : IntactCheckpoint.Use.ALL,
             services::canFetchState);
-    String mark = kept.damagedFile();
+    String mark = kept.markers().damagedFile();
     StateFault fault =
         mark != null ? StateFault.ofMark(mark) : found == null ? null : found.fault();
     if (fault != null) { // Stops the machines, so that they do not load the checkpoint.
@@ -396,7 +399,7 @@ public final class GroupOpener {
               + " and there is no checkpoint to replace it. Delete the files of the machines, and"
               + " start the node again: they then execute the whole log";
     } else if (!trusted) {
-      kept.noteLoaded(); // The machines are empty.
+      kept.markers().noteLoaded(); // The machines are empty.
     }
     return null;
   }

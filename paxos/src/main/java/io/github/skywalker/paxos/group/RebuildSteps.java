@@ -94,16 +94,16 @@ final class RebuildSteps {
             context.checkpointLoop(),
             () -> {
               if (marks.marksMachines()) {
-                kept.noteLoading(0);
+                kept.markers().noteLoading(0);
               }
               if (!marks.mark().isEmpty()) {
-                kept.noteDamage(marks.mark());
+                kept.markers().noteDamage(marks.mark());
               }
               if (marks.keepsSuspect()) {
                 kept.suspect().keepNewest();
               }
               if (!marks.skips().isEmpty()) {
-                kept.noteSkipped(marks.skips().encode());
+                kept.markers().noteSkipped(marks.skips().encode());
               }
             });
   }
@@ -142,8 +142,8 @@ final class RebuildSteps {
         .lastIfAwaited(
             context.checkpointLoop(),
             () -> {
-              if (kept.isDamaged()) {
-                kept.forgetDamage();
+              if (kept.markers().isDamaged()) {
+                kept.markers().forgetDamage();
               }
             });
   }
@@ -173,9 +173,9 @@ final class RebuildSteps {
                   "The checkpoint %d is adopted, but the newest one is %d",
                   instance,
                   kept.newest());
-              kept.noteLoading(instance);
+              kept.markers().noteLoading(instance);
               kept.keep(0, each -> each >= instance);
-              kept.forgetDamage();
+              kept.markers().forgetDamage();
             });
   }
 
@@ -219,7 +219,7 @@ final class RebuildSteps {
       task.done.complete(null);
       return;
     }
-    boolean isTrusted = effect.keepsFiles() && !kept.isLoading(); // Rule C6.
+    boolean isTrusted = effect.keepsFiles() && !kept.markers().isLoading(); // Rule C6.
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,
@@ -237,7 +237,7 @@ final class RebuildSteps {
           "the machines have the state of the former ones, and there is no checkpoint to replace"
               + " it. GroupType.removed must delete the files of the machines");
     } else if (found == null) {
-      kept.noteLoaded();
+      kept.markers().noteLoaded();
     }
     task.run(
         context.loop(),

@@ -18,12 +18,12 @@ final class StoredDispute {
 
   /** Reads the file. A repair that version 0.5.0 has begun for a digest becomes a dispute. */
   static DisputeState read(GroupCheckpoints kept) throws IOException {
-    if (StateFault.OUTVOTED_MARK.equals(kept.damagedFile())) {
+    if (StateFault.OUTVOTED_MARK.equals(kept.markers().damagedFile())) {
       write(kept, DisputeState.UNKNOWN);
-      kept.forgetDamage();
+      kept.markers().forgetDamage();
     }
     try {
-      byte[] content = kept.differentStates().read();
+      byte[] content = kept.markers().differentStates().read();
       return content.length == 0
           ? DisputeState.NONE
           : DisputeCodec.read(DisputeRecord.parseFrom(content));
@@ -37,6 +37,6 @@ final class StoredDispute {
   }
 
   static void write(GroupCheckpoints kept, DisputeState state) throws IOException {
-    kept.differentStates().write(DisputeCodec.write(state).toByteArray());
+    kept.markers().differentStates().write(DisputeCodec.write(state).toByteArray());
   }
 }

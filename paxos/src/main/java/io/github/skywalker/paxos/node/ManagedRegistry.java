@@ -111,7 +111,7 @@ public final class ManagedRegistry implements HostedGroups {
   private GroupOptions afterSkip(int group, Callable<GroupOptions> options, Runnable cleanUp)
       throws Exception {
     GroupCheckpoints kept = resources.storage().checkpoints(group);
-    if (kept != null && kept.isLoading() && !StoredSkips.read(kept).isEmpty()) {
+    if (kept != null && kept.markers().isLoading() && !StoredSkips.read(kept).isEmpty()) {
       cleanUp.run();
     }
     return options.call();
@@ -316,7 +316,7 @@ public final class ManagedRegistry implements HostedGroups {
     return log.state(group) != null
         && log.damageOf(group) == null
         && !registry.wasRemoved(group)
-        && (checkpoints == null || checkpoints.disputedInstance() == 0);
+        && (checkpoints == null || checkpoints.markers().disputedInstance() == 0);
   }
 
   @Override

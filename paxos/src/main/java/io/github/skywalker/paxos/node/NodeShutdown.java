@@ -7,7 +7,9 @@ import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.StuckThreads;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -51,6 +53,9 @@ public final class NodeShutdown {
 
   /** Whether {@link #await} has closed the node. Guarded by this object. */
   private boolean ended;
+
+  /** The threads that had not ended by then. Guarded by this object. */
+  private final List<Thread> remaining = new ArrayList<>();
 
   public NodeShutdown(
       NodeResources resources,
@@ -147,11 +152,11 @@ public final class NodeShutdown {
    *
    * @param timeoutNanos the longest time to wait for application code; the wait also ends when that
    *     code has called {@code System.exit}
-   * @return whether all code of the application has returned in time
+   * @return whether all code of the application has returned
    */
   public synchronized boolean await(long timeoutNanos) {
     if (ended) {
-      return !late.isDone();
+      return !late.isDone() || haveRemainingEnded(timeoutNanos);
     }
     long end = resources.clock().nanos() + timeoutNanos;
     var unused = closeStages();
@@ -172,9 +177,24 @@ public final class NodeShutdown {
       Thread later = new Thread(this::closeStorageLater, "closing node " + node);
       later.setDaemon(true);
       later.start();
+      remaining.add(later);
+    }
+    if (late.isDone()) {
+      remaining.addAll(StuckThreads.running(loops.threadPrefix()));
     }
     ended = true;
     return !late.isDone();
+  }
+
+  private boolean haveRemainingEnded(long timeoutNanos) {
+    long end = resources.clock().nanos() + timeoutNanos;
+    while (remaining.stream().anyMatch(Thread::isAlive)) {
+      if (resources.clock().nanos() - end >= 0 || StuckThreads.isExiting(loops.threadPrefix())) {
+        return false;
+      }
+      var unused = loops.awaitUninterruptibly(new CompletableFuture<>(), CHECK_NANOS);
+    }
+    return true;
   }
 
   /** Returns false if the time is over, or if an exit of the JVM waits for this node. */

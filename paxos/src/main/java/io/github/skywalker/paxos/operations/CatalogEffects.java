@@ -120,7 +120,7 @@ final class CatalogEffects {
     // A lost node has the address of its successor.
     Layout.Host found =
         layout.nodes().stream()
-            .filter(host -> isNamed(host.member(), target))
+            .filter(host -> Names.isNamed(host.member(), target))
             .min(Comparator.comparing(host -> host.state() == Layout.State.LOST))
             .orElseThrow(
                 () ->
@@ -139,13 +139,5 @@ final class CatalogEffects {
               + ", and takes over its replicas");
     }
     return found;
-  }
-
-  private static boolean isNamed(Member node, String target) {
-    if (!target.contains(":")) {
-      return node.nodeId() == Integer.parseInt(target);
-    }
-    Address address = Address.parse(target);
-    return address.port() == node.port() && address.host().equalsIgnoreCase(node.host());
   }
 }

@@ -71,7 +71,7 @@ final class DisputeOperations {
   }
 
   private static String describe(Request request, List<Row> rows) {
-    int group = request.number(GROUP);
+    String group = request.text(GROUP);
     if (rows.isEmpty()) {
       return "No different digests are known in group " + group + ".\n";
     }

@@ -208,13 +208,10 @@ public final class Operations {
                 (request, rows) ->
                     Views.ifOk(
                         rows,
-                        "node "
-                            + request.number(ID)
-                            + " takes over group "
-                            + request.number(GROUP)))
+                        "node " + request.text(ID) + " takes over group " + request.text(GROUP)))
             .complains(
                 (request, rows) ->
-                    Views.refusals(rows, "Group " + request.number(GROUP) + " keeps its master")),
+                    Views.refusals(rows, "Group " + request.text(GROUP) + " keeps its master")),
         changes(
                 "retire-master",
                 "Makes the master of a group hand over to another member.",

@@ -34,12 +34,12 @@ public record Parameter(
     FLAG
   }
 
-  static final Parameter GROUP = number("group", "the number of a group", 0);
+  static final Parameter GROUP = name("group", "the name or the number of a group");
   static final Parameter ANY_GROUP =
-      new Parameter("group", GROUP.help + "; default: all groups", Kind.NUMBER, true, GROUP.check);
+      new Parameter("group", GROUP.help + "; default: all groups", Kind.TEXT, true, GROUP.check);
 
   /** A node that is an argument of an operation, or the node on which an operation runs. */
-  public static final Parameter ID = number("id", "the id of a node", 1);
+  public static final Parameter ID = node("id", "the id of a node, or its host:port");
 
   /** A node that joins. Front ends repeat the operation as long as this node catches up. */
   public static final Parameter MEMBER =
@@ -60,7 +60,9 @@ public record Parameter(
       node("from", "the node that gives up its replica: its id or host:port");
   static final Parameter TO = node("to", "the node that gets the replica: its id or host:port");
 
-  static final Parameter NAMED_GROUP = name("group", "the name or the number of a group");
+  /** A group that {@link Names} leaves to the operation. */
+  static final Parameter NAMED_GROUP = name("group", "the name or the number of a managed group");
+
   static final Parameter NAME = name("name", "the name of a group");
   static final Parameter CONSUMER = name("consumer", "the name of a consumer");
   static final Parameter TYPE = name("type", "the type of a group");
@@ -115,19 +117,21 @@ public record Parameter(
   static final Parameter DOWN =
       new Parameter(
           "down",
-          "the ids of members that are down, with commas; one that has executed the command"
-              + " discards that state",
+          "the ids or addresses of members that are down, with commas; one that has executed the"
+              + " command discards that state",
           Kind.TEXT,
           true,
           word -> {
-            var unused = nodeIds(word);
+            words(word).forEach(ID.check);
           });
 
   /** Reads ids of nodes with commas between them. */
   static Set<Integer> nodeIds(String word) {
-    List<String> ids = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(word);
-    ids.forEach(ID.check);
-    return ids.stream().map(Integer::valueOf).collect(Collectors.toSet());
+    return words(word).stream().map(Integer::valueOf).collect(Collectors.toSet());
+  }
+
+  static List<String> words(String withCommas) {
+    return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(withCommas);
   }
 
   private static Parameter node(String name, String help) {

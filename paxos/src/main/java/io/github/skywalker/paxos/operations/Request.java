@@ -108,7 +108,9 @@ public record Request(Operation operation, List<String> arguments, int node) {
     CompletableFuture<List<Row>> rows =
         operation.needsFullNode() && Witnesses.isOne(host)
             ? CompletableFuture.failedFuture(Witnesses.refusal(host, operation))
-            : completedFuture(this).thenCompose(request -> operation.effect().apply(host, request));
+            : completedFuture(this)
+                .thenCompose(
+                    request -> operation.effect().apply(host, Names.resolve(request, host)));
     if (operation.isReadOnly()) {
       return rows;
     }
@@ -125,6 +127,11 @@ public record Request(Operation operation, List<String> arguments, int node) {
 
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */
   public CompletableFuture<Report> runThrough(Node door) {
+    // Other nodes get numbers, which all versions accept.
+    return completedFuture(this).thenCompose(request -> Names.resolve(request, door).pass(door));
+  }
+
+  private CompletableFuture<Report> pass(Node door) {
     if (node != 0) {
       return runAt(door, node).thenApply(Report::new);
     }

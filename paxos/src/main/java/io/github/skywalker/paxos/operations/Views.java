@@ -104,7 +104,7 @@ final class Views {
   }
 
   static String stopCheck(Request request, List<Row> rows) {
-    int id = request.number(Parameter.ID);
+    String id = request.text(Parameter.ID);
     List<String> obstacles = rows.stream().flatMap(row -> row.all("obstacle").stream()).toList();
     return obstacles.isEmpty()
         ? "Node " + id + " can be stopped.\n"

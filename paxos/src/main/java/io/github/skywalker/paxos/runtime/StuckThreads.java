@@ -75,4 +75,11 @@ public final class StuckThreads {
     }
     return text.toString();
   }
+
+  /** Returns the threads whose names have a prefix. */
+  public static List<Thread> running(String prefix) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith(prefix))
+        .toList();
+  }
 }

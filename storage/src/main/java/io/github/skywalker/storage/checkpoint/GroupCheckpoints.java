@@ -1,7 +1,5 @@
 package io.github.skywalker.storage.checkpoint;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
@@ -18,7 +16,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +41,7 @@ public final class GroupCheckpoints {
   private static final String TAKING = "taking-";
   private static final String DELETED = "deleted-";
   private static final String REPLACED = "replaced-";
-  private static final String LOADING = "loading";
-  private static final String DISPUTED = "disputed";
 
-  private static final String DAMAGED = "damaged";
   private static final String EMPTIED = "emptied";
   private static final String MACHINE = "machine-";
 
@@ -57,12 +51,8 @@ public final class GroupCheckpoints {
   private final Path directory;
   private final int group;
   private final SuspectState suspect;
-  private final CheckedFile skipped;
-  private final CheckedFile differentStates;
+  private final GroupMarkers markers;
   private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
-
-  /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
-  private final Object loadingLock = new Object();
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
@@ -82,11 +72,6 @@ public final class GroupCheckpoints {
   /** Whether this process has synced the names that lead to {@link #directory}. */
   private volatile boolean isPathDurable;
 
-  private volatile boolean isDamaged;
-
-  /** False if the file {@link #LOADING} was not listed, and not written since. */
-  private volatile boolean mayBeLoading;
-
   private record CheckpointSize(
       long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
 
@@ -95,8 +80,7 @@ public final class GroupCheckpoints {
     this.directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
     this.group = group;
     this.suspect = new SuspectState(this, disk, directory);
-    this.skipped = new CheckedFile(disk, directory, "skipped");
-    this.differentStates = new CheckedFile(disk, directory, "different-states");
+    this.markers = new GroupMarkers(disk, directory);
   }
 
   /**
@@ -125,10 +109,7 @@ public final class GroupCheckpoints {
       return false;
     }
     for (String name : disk.list(directory)) {
-      skipped.listed(name);
-      differentStates.listed(name);
-      isDamaged |= name.equals(DAMAGED);
-      mayBeLoading |= name.equals(LOADING);
+      markers.listed(name);
       if (name.equals(SuspectState.DIRECTORY)) {
         suspect.setExists(true);
       }
@@ -196,7 +177,7 @@ public final class GroupCheckpoints {
         discard(directory.resolve(name));
       }
     }
-    if (isDamaged && isEmptied(newest())) {
+    if (markers.isDamaged() && isEmptied(newest())) {
       deleteFilesOf(newest());
     }
   }
@@ -346,7 +327,7 @@ public final class GroupCheckpoints {
     }
     CheckpointSize known = measured;
     if (instance == newest() && (known == null || known.instance() != instance)) {
-      if (isDamaged && isEmptied(instance)) {
+      if (markers.isDamaged() && isEmptied(instance)) {
         measured = new CheckpointSize(instance, 0, 0, 0, false);
       } else {
         measure(read, mutableBytes(directoryOf(instance), read));
@@ -664,10 +645,10 @@ public final class GroupCheckpoints {
 
   /**
    * Deletes all checkpoints, except for the manifest of the newest one. The replica needs its
-   * built-in state to vote. They must be {@linkplain #noteDamage marked}. Rule H5.
+   * built-in state to vote. They must be {@linkplain GroupMarkers#noteDamage marked}. Rule H5.
    */
   public void deleteState() throws IOException {
-    Invariant.check(isDamaged, "The files of checkpoints are deleted without a mark");
+    Invariant.check(markers.isDamaged(), "The files of checkpoints are deleted without a mark");
     suspect.delete();
     keep(1, instance -> false);
     long newest = newest();
@@ -690,6 +671,11 @@ public final class GroupCheckpoints {
     }
   }
 
+  /** Returns the facts that are stored beside the checkpoints. */
+  public GroupMarkers markers() {
+    return markers;
+  }
+
   /** Returns the state that the last repair has replaced. */
   public SuspectState suspect() {
     return suspect;
@@ -705,110 +691,11 @@ public final class GroupCheckpoints {
     instances.clear();
 
     isPathDurable = false;
-    isDamaged = false;
+    markers.deleted();
     suspect.setExists(false);
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
     }
-  }
-
-  /**
-   * Records durably that machines begin to load a checkpoint. After a crash, {@link #isLoading}
-   * then tells that a machine may have loaded only a part. Thread: any.
-   */
-  public void noteLoading(long instance) throws IOException {
-    synchronized (loadingLock) {
-      mayBeLoading = true;
-      DurableFiles.createDirectories(disk, directory);
-      DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
-    }
-  }
-
-  /** Records durably that all machines have loaded the checkpoint. Thread: any. */
-  public void noteLoaded() throws IOException {
-    noteLoadedIf(() -> true);
-  }
-
-  /**
-   * Like {@link #noteLoaded}, if a condition holds. No {@link #noteLoading} runs between the check
-   * and the change. Thread: any.
-   */
-  public void noteLoadedIf(BooleanSupplier condition) throws IOException {
-    synchronized (loadingLock) {
-      if (condition.getAsBoolean() && isLoading()) {
-        disk.delete(directory.resolve(LOADING));
-        disk.syncDirectory(directory);
-      }
-    }
-  }
-
-  /** Returns whether machines began to load a checkpoint, and did not finish. */
-  public boolean isLoading() throws IOException {
-    return mayBeLoading && disk.exists(directory.resolve(LOADING));
-  }
-
-  /**
-   * Records durably that the node has executed an instance for which another node holds a different
-   * value. The log may hold the value only as a vote.
-   */
-  public void noteDispute(long instance) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
-  }
-
-  /**
-   * Records durably that no machine may load these checkpoints, and that no node may get them. Rule
-   * H3.
-   *
-   * @param file the name of a damaged file in the newest checkpoint, or another cause
-   */
-  public void noteDamage(String file) throws IOException {
-    isDamaged = true;
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(DAMAGED), file.getBytes(UTF_8));
-  }
-
-  /** Ends the effect of {@link #noteDamage}. */
-  public void forgetDamage() throws IOException {
-    discard(directory.resolve(DAMAGED));
-    disk.syncDirectory(directory);
-    isDamaged = false;
-  }
-
-  /** Returns whether a {@link #noteDamage} is in effect. */
-  public boolean isDamaged() {
-    return isDamaged;
-  }
-
-  /** Returns the file of the {@link #noteDamage} that is in effect; null if there is none. */
-  public @Nullable String damagedFile() throws IOException {
-    byte[] name = isDamaged ? DurableFiles.read(disk, directory.resolve(DAMAGED)) : null;
-    return name == null ? null : new String(name, UTF_8);
-  }
-
-  /** Stores the list of the skipped commands durably, with a checksum. */
-  public void noteSkipped(byte[] list) throws IOException {
-    skipped.write(list);
-  }
-
-  /**
-   * Returns the list of the last {@link #noteSkipped}; no bytes if there was none.
-   *
-   * @throws DamagedException if the file is damaged
-   */
-  public byte[] skipped() throws IOException {
-    return skipped.read();
-  }
-
-  /** Returns the record of different digests, and of the decision between them. Rule H8. */
-  public CheckedFile differentStates() {
-    return differentStates;
-  }
-
-  /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */
-  public long disputedInstance() throws IOException {
-    byte[] text = DurableFiles.read(disk, directory.resolve(DISPUTED));
-    return text == null ? 0 : instanceOf("", new String(text, UTF_8));
   }
 }

@@ -20,7 +20,7 @@ final class LocalFiles {
   /** Returns the immutable files of some checkpoints by their digests, without a damaged one. */
   static Map<String, Path> of(GroupCheckpoints checkpoints) throws IOException {
     Map<String, Path> found = new HashMap<>();
-    String damaged = checkpoints.damagedFile();
+    String damaged = checkpoints.markers().damagedFile();
     for (long instance : checkpoints.instances()) {
       try {
         for (Entry entry : checkpoints.immutableFiles(checkpoints.manifest(instance)).values()) {

@@ -454,7 +454,8 @@ public final class StagedCheckpoint {
     disk.syncDirectory(directory);
     CheckpointManifest content = requireNonNull(manifest);
     long copiedBytes = checkpoints.mutableBytes(directory, content);
-    checkpoints.seal(directory, content, copiedBytes, same -> checkpoints.isDamaged()); // Rule H3.
+    checkpoints.seal(
+        directory, content, copiedBytes, same -> checkpoints.markers().isDamaged()); // Rule H3.
     return true;
   }
 

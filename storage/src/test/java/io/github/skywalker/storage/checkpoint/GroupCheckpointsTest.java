@@ -56,9 +56,9 @@ final class GroupCheckpointsTest {
     Callable<Boolean> notes =
         () -> {
           for (int i = 0; i < 50; i++) {
-            checkpoints.noteLoading(INSTANCE);
+            checkpoints.markers().noteLoading(INSTANCE);
           }
-          return checkpoints.isLoading();
+          return checkpoints.markers().isLoading();
         };
     FutureTask<Boolean> other = new FutureTask<>(notes);
     new Thread(other).start();

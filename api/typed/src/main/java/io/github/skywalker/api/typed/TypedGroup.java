@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * A {@link GroupHandle} with the types of a {@link TypedMachine}, in a node or in a client. See
@@ -50,7 +52,21 @@ public final class TypedGroup<C, Q, R> {
    * GroupHandle#propose(byte[], ProposeOptions)}.
    */
   public CompletableFuture<R> propose(C command, ProposeOptions options) {
-    return handle.propose(codecs.command(command), options).thenApply(codecs::result);
+    // One future costs less than a chain of two.
+    CompletableFuture<R> result = handle.newFuture();
+    handle.propose(codecs.command(command), options, ended -> complete(result, ended));
+    return result;
+  }
+
+  private void complete(CompletableFuture<R> result, ProposeResult ended) {
+    R decoded;
+    try {
+      decoded = codecs.result(ended);
+    } catch (RuntimeException | Error failure) {
+      result.completeExceptionally(new CompletionException(failure)); // As in any dependent future.
+      return;
+    }
+    result.complete(decoded);
   }
 
   /** Calls {@link #query(Object, ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */

@@ -58,11 +58,11 @@ final class DatabaseHandle {
 
   /**
    * Returns the handle of a directory. It opens RocksDB now, unless the database was closed for
-   * being idle, or is new and finds no free place.
+   * being idle, or is new while many others are open.
    */
   static DatabaseHandle of(DatabaseFiles files, OpenDatabases places) throws IOException {
     long instance = files.idleInstance();
-    if (instance == 0 && !(places.isFull() && files.isBlank())) {
+    if (instance == 0 && !(places.hasMany() && files.isBlank())) {
       return opened(files, places, files::open);
     }
     files.prepare();

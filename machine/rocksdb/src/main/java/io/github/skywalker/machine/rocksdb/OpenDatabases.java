@@ -14,6 +14,9 @@ final class OpenDatabases {
   /** On a full disk, no database can write its buffer, and each attempt takes time. */
   private static final int MAX_FAILURES = 3;
 
+  /** The first databases are created at once, so that a wrong directory fails the start. */
+  private static final int CREATED_AT_ONCE = 16;
+
   private record Candidate(DatabaseHandle database, long idleNanos) {}
 
   private final int places;
@@ -25,7 +28,12 @@ final class OpenDatabases {
     this.places = places;
   }
 
-  synchronized boolean isFull() {
+  /** Returns whether a new database should be created only at its first use. */
+  synchronized boolean hasMany() {
+    return open.size() >= Math.min(places, CREATED_AT_ONCE);
+  }
+
+  private synchronized boolean isFull() {
     return open.size() >= places;
   }
 

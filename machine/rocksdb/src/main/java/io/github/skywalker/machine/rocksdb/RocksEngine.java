@@ -26,8 +26,8 @@ public final class RocksEngine implements AutoCloseable {
 
   /**
    * Opens the database in a directory. The database is empty if it is new, or was damaged. If it
-   * was closed for being idle, or is new and {@linkplain Builder#openFiles finds no place}, its
-   * files are opened by the first call that needs them. That call then reports their failures.
+   * was closed for being idle, or is new while 16 others are open, its files are opened by the
+   * first call that needs them. That call then reports their failures.
    *
    * @param directory is created if necessary, and must hold nothing else, because a rebuild deletes
    *     it. The database also uses this path with the suffixes {@code .damaged}, {@code .links},

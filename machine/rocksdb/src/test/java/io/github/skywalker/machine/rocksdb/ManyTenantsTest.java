@@ -198,8 +198,7 @@ class ManyTenantsTest {
       assertEquals("done", server.ask("hold-files"));
       server.await("warnings", ".*no further replicas.*limit of open files.*");
     }
-    third.await(
-        "notes", ".*\\[[^\\[]*, [^\\[]*] get no further replicas.*limit of open files.*");
+    third.await("notes", ".*\\[[^\\[]*, [^\\[]*] get no further replicas.*limit of open files.*");
 
     CompletionException refused =
         assertThrows(CompletionException.class, () -> create(1, 3).join());

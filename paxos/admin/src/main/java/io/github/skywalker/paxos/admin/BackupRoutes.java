@@ -71,7 +71,7 @@ record BackupRoutes(Node node) {
   }
 
   CompletableFuture<Response> piece(Parameters given) {
-    int holder = given.has(NODE) ? given.node() : 0;
+    int holder = given.has(NODE) ? given.node(node) : 0;
     int group = given.number("group");
     long instance = given.longNumber("instance");
     int file = given.number("file");

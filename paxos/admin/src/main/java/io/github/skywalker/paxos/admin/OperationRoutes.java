@@ -84,7 +84,7 @@ record OperationRoutes(Node node) {
       }
       arguments.add(given.text(each.name()));
     }
-    Request request = new Request(operation, arguments, given.has(NODE) ? given.node() : 0);
+    Request request = new Request(operation, arguments, given.has(NODE) ? given.node(node) : 0);
     return request
         .runThrough(node)
         .handle(

@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.paxos.operations.Names;
 import io.github.skywalker.paxos.operations.Parameter;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.HexFormat;
@@ -15,10 +18,14 @@ record Parameters(QueryStringDecoder query) {
     return query.parameters().containsKey(name);
   }
 
-  /** Returns the parameter "node", which is the id of a node. */
-  int node() {
+  /** Returns the parameter "node", which is the id or the address of a node. */
+  int node(Node door) {
     Parameter.ID.check().accept(text("node"));
-    return number("node");
+    try {
+      return Names.nodeOf(door, text("node"));
+    } catch (NodeException unknown) {
+      throw new IllegalArgumentException(unknown.getMessage(), unknown);
+    }
   }
 
   String text(String name) {

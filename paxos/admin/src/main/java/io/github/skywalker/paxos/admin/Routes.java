@@ -270,7 +270,7 @@ final class Routes {
       case "/actions/balance" -> operations.action("share-masters", 0);
       case "/actions/reset-time" -> operations.action("reset-time", 0);
       case "/actions/checkpoint" ->
-          operations.action("checkpoint", given.node(), given.text("group"));
+          operations.action("checkpoint", given.node(node), given.text("group"));
       case HOLDERS -> HolderRoutes.answer(node, given, true);
       case EVENTS -> events.next(given);
       case "/backup/content" -> backups.content();

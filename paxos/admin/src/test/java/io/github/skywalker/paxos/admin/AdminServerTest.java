@@ -225,8 +225,9 @@ final class AdminServerTest {
             "Host: localhost",
             WITH_TOKEN,
             "Content-Length: 7\r\n\r\ngroup=1"));
-    assertError(400, "/operations/checkpoint?group=", "Expected the number of a group");
-    assertError(400, "/operations/checkpoint?node=0", "Expected the id of a node; got 0");
+    assertError(400, "/operations/checkpoint?group=", "the name or the number of a group");
+    assertError(
+        400, "/operations/checkpoint?node=0", "Expected the id of a node, or its host:port; got 0");
     assertError(400, "/operations/remove-group?group=1", "needs the id of the node");
     assertError(409, "/operations/remove-group?group=1&node=7", "node 7 is not connected");
     assertError(409, "/backup/piece?group=1&instance=5&file=-1&offset=-1&length=-1", "");

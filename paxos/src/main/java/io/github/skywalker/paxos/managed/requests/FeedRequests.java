@@ -18,7 +18,11 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the feeds of managed groups: finds them in the catalog, and checks the rights of clients.
@@ -113,6 +117,23 @@ public final class FeedRequests implements WatchedGroups {
   @Override
   public boolean hasChangingRights(Requester from) {
     return rights.restrict(from);
+  }
+
+  @Override
+  public @Nullable Member nextReplica(int group) {
+    CatalogState state = view.catalog();
+    CatalogGroup row = state.group(group);
+    List<Integer> others =
+        row == null
+            ? List.of()
+            : state.fullMembers(row).stream()
+                .filter(id -> id != view.self() && view.isUp(id))
+                .toList();
+    return others.stream()
+        .min(Comparator.<Integer, Boolean>comparing(id -> id < view.self()).thenComparing(id -> id))
+        .map(state::node)
+        .map(CatalogNode::getMember)
+        .orElse(null);
   }
 
   @Override

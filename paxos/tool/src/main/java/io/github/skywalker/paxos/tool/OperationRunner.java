@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.operations.Names;
 import io.github.skywalker.paxos.operations.NodeProgress;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
@@ -18,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -39,6 +41,9 @@ public final class OperationRunner {
     int run(Request request, CommandLine command) throws IOException;
   }
 
+  /** Stands for the id of a node until {@link #locate} has found it. */
+  private static final int UNKNOWN_NODE = Integer.MAX_VALUE;
+
   private final Transport transport;
   private final PrintWriter out;
   private final PrintWriter err;
@@ -56,7 +61,8 @@ public final class OperationRunner {
       shell.addSubcommand(
           command(
               operation,
-              (request, command) -> {
+              (parsed, command) -> {
+                Request request = locate(parsed, command);
                 preview(request);
                 if (!request.warning().isEmpty()) {
                   err.println(request.warning());
@@ -112,11 +118,10 @@ public final class OperationRunner {
     return spec.addOption(
         OptionSpec.builder(NODE)
             .paramLabel("ID")
-            .type(Integer.class)
-            .converters(OperationRunner::number)
+            .type(String.class)
             .required(operation.scope() == Operation.Scope.NAMED_NODE)
             .description(
-                "the node that runs the command"
+                "the id or the host:port of the node that runs the command"
                     + switch (operation.scope()) {
                       case ANY_NODE -> "; default: the first one that answers";
                       case EACH_NODE -> "; default: each node";
@@ -129,11 +134,7 @@ public final class OperationRunner {
     try {
       return Integer.valueOf(word);
     } catch (NumberFormatException other) {
-      throw new CommandLine.TypeConversionException(
-          "'"
-              + word
-              + "' is not a number. In a managed cluster, \"placement\" shows the numbers of"
-              + " groups, and \"zones\" the ids of nodes");
+      throw new CommandLine.TypeConversionException("'" + word + "' is not a number");
     }
   }
 
@@ -164,12 +165,36 @@ public final class OperationRunner {
           words.add("true");
         }
       }
-      int node = parsed.matchedOptionValue(NODE, 0);
+      int node = 0;
       if (parsed.hasMatchedOption(NODE)) {
-        Parameter.ID.check().accept(Integer.toString(node));
+        String word = parsed.matchedOptionValue(NODE, "");
+        Parameter.ID.check().accept(word);
+        node = word.contains(":") ? UNKNOWN_NODE : Integer.parseInt(word);
       }
       return action.run(new Request(operation, words, node), spec.commandLine());
     }
+  }
+
+  /** Returns a request with the id of its node, if the command line has named an address. */
+  Request locate(Request request, CommandLine command) throws IOException {
+    String word = command.getParseResult().matchedOptionValue(NODE, "");
+    if (!word.contains(":")) {
+      return request;
+    }
+    // A lost node has the address of its successor, and does not answer.
+    Row found =
+        transport.call(new Request(Operations.named("status"), List.of(), 0)).results().stream()
+            .filter(
+                row ->
+                    Names.isNamed(Member.parse(row.text("node") + "=" + row.text("address")), word))
+            .min(Comparator.comparing(row -> row.is("state", "MISSING")))
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "The cluster has no node "
+                            + word
+                            + ". \"status\" lists the addresses of its nodes."));
+    return new Request(request.operation(), request.arguments(), (int) found.number("node"));
   }
 
   /**

@@ -157,14 +157,10 @@ class MainTest {
         "3", status.getAsJsonArray("rows").get(2).getAsJsonObject().get("node").toString());
     awaitSuccess("check-stop 3");
     awaitSuccess("check-stop 3 --node 2");
-    awaitSuccess("move-master 0 3");
-    // The third member can overtake a successor that is slow. Rule L10.
-    Await.slowly(30, "the new master")
-        .untilAsserted(
-            () -> {
-              expect(0, "transfer-master 0 2", "");
-              expect(0, "masters", "node 2");
-            });
+    awaitSuccess("move-master 0 3"); // Refused until that member has caught up.
+    expect(0, "transfer-master 0 2", "");
+    expect(0, "masters --node 2", "node 2");
+    expect(1, "checkpoint rock", "Static groups have numbers");
     expect(0, "groups", "1 2 3");
     expect(0, "report", "master");
     assertEquals(4, out.lines().count(), out);
@@ -210,8 +206,8 @@ class MainTest {
     expect(2, "remove-member", "Missing required parameter: 'ID'");
     expect(2, "remove-group 0 --yes", "--node");
     expect(1, "remove-group 0 --node 1 --yes", "node 1 is a member of the group");
-    expect(2, "report --node 0", "Expected the id of a node; got 0");
-    expect(2, "move-master rock 1", "'rock' is not a number. In a managed cluster");
+    expect(2, "report --node 0", "Expected the id of a node, or its host:port; got 0");
+    expect(2, "move-master 0 rock", "Expected the id of a node, or its host:port; got rock");
     expect(2, "backup --to x --rate 0", "--rate must be between");
     expect(2, "create-group a list 10", "Expected a number of replicas from 1 to 9; got 10");
     expect(2, "delete-group a\tb --yes", "the name of a group must have no control characters");

@@ -13,6 +13,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.FragileMachine;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -341,15 +343,22 @@ class ManagedCommandsTest {
     await(0, "status", "READY");
     assertEquals(5, rows("status").size());
     assertEquals(5, rows("formats").size());
-    // The third member can overtake a successor that is slow. Rule L10.
-    Await.slowly(30, "the new master")
-        .untilAsserted(
-            () -> {
-              expect(0, "move-master " + far.id() + " " + other, "takes over");
-              assertEquals(
-                  other, cluster.catalog(0).layout().group(far.name()).orElseThrow().master());
-            });
-    await(0, "checkpoint " + far.id(), "");
+    Node successor =
+        IntStream.range(0, 5)
+            .mapToObj(cluster::node)
+            .filter(node -> node.self().nodeId() == other)
+            .findFirst()
+            .orElseThrow();
+    String address = successor.self().host() + ":" + successor.self().port();
+    expect(0, "move-master " + far.name() + " " + address, "takes over group " + far.name());
+    assertEquals(other, successor.master(far.id()).orElseThrow().member().nodeId());
+    await(0, "checkpoint " + far.name(), "");
+    assertEquals(
+        List.of(String.valueOf(other)),
+        column("checkpoint " + far.name() + " --node " + address, "node"));
+    expect(1, "checkpoint nobody", "There is no group \"nobody\"");
+    expect(1, "check-stop 127.0.0.1:1", "The cluster has no node 127.0.0.1:1");
+    expect(1, "health --node 127.0.0.1:1", "The cluster has no node 127.0.0.1:1");
     assertEquals(
         members.stream().map(String::valueOf).toList(),
         column("pause-log-cleaner " + far.id(), "node"));

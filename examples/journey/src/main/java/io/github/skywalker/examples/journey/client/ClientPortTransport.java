@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -117,7 +118,7 @@ record ClientPortTransport(Servers servers) implements Transport {
     Optional<InetSocketAddress> leaving =
         request.warning().isEmpty()
             ? Optional.empty()
-            : request.argument(Parameter.ID).flatMap(id -> servers.find(Long.parseLong(id)));
+            : request.argument(Parameter.ID).map(Longs::tryParse).flatMap(servers::find);
     Report last = null;
     IOException unknown = null;
     for (InetSocketAddress address : servers.all()) {

@@ -171,7 +171,7 @@ class ClientPortTest {
         "JOURNEY ZONES| -ERR zones needs a managed cluster, and journey has static groups",
         "JOURNEY NODE 1 | -ERR unknown JOURNEY command; the commands are NODE,",
         "JOURNEY ADD 4  | -ERR A member is written id=host:port",
-        "JOURNEY REMOVE x| -ERR Expected the id of a node; got x",
+        "JOURNEY REMOVE x| -ERR Expected the id of a node, or its host:port; got x",
         "JOURNEY BACKUP x| -ERR Expected a number from 0 to 2147483647; got x",
         "JOURNEY BACKUP 4294967296| -ERR Expected a number from 0 to 2147483647; got 4294967296",
         "JOURNEY READ 4294967296 1 0 0 1| -ERR Expected a number from 0 to 2147483647; got 429",

@@ -1,0 +1,102 @@
+package io.github.skywalker.paxos.operations;
+
+import com.google.common.primitives.Ints;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the numbers of the groups and nodes that an operator has named. Thread: any. */
+public final class Names {
+
+  private Names() {}
+
+  /** Returns a request in which numbers stand for the names of groups and addresses of nodes. */
+  static Request resolve(Request request, Node node) {
+    List<String> words = new ArrayList<>(request.arguments());
+    for (int i = 0; i < words.size(); i++) {
+      Parameter parameter = request.operation().parameters().get(i);
+      String word = words.get(i);
+      if (parameter.equals(Parameter.GROUP) || parameter.equals(Parameter.ANY_GROUP)) {
+        words.set(i, Integer.toString(groupOf(node, word)));
+      } else if (parameter.equals(Parameter.ID) || parameter.equals(Parameter.DOWN)) {
+        words.set(
+            i,
+            Parameter.words(word).stream()
+                .map(each -> Integer.toString(nodeOf(node, each)))
+                .collect(Collectors.joining(",")));
+      }
+    }
+    return new Request(request.operation(), words, request.node());
+  }
+
+  /** A number is a name only if no group has it as its id. So a result stays as it is. */
+  private static int groupOf(Node node, String word) {
+    Integer id = Ints.tryParse(word);
+    boolean isNumber = id != null && id >= 0;
+    Optional<Catalog> catalog = LayoutRows.catalogOf(node);
+    if (id != null
+        && (node.groups().contains(id) || catalog.flatMap(all -> all.nameOf(id)).isPresent())) {
+      return id;
+    }
+    return catalog
+        .flatMap(all -> all.layout().group(word))
+        .map(Layout.Group::id)
+        .or(() -> isNumber ? Optional.ofNullable(id) : Optional.empty())
+        .orElseThrow(
+            () ->
+                new NodeException(
+                    Status.INVALID_NODE,
+                    "There is no group \""
+                        + word
+                        + "\". "
+                        + (catalog.isPresent()
+                            ? "\"placement\" lists the groups"
+                            : "Static groups have numbers, which \"groups\" lists")));
+  }
+
+  /**
+   * Returns the id of the node that a word names, which {@link Parameter#ID} has accepted.
+   *
+   * @throws NodeException if the word is an address that no node has
+   */
+  public static int nodeOf(Node node, String word) {
+    if (!word.contains(":")) {
+      return Integer.parseInt(word);
+    }
+    // A lost node has the address of its successor.
+    Stream<Member> managed =
+        LayoutRows.catalogOf(node).stream()
+            .flatMap(catalog -> catalog.overview().nodes().stream())
+            .filter(host -> host.state() != Layout.State.LOST)
+            .map(Layout.Host::member);
+    return Stream.concat(managed, node.control().nodes().stream())
+        .filter(member -> isNamed(member, word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new NodeException(
+                    Status.INVALID_NODE,
+                    "The cluster has no node "
+                        + word
+                        + ". \"status\" lists the addresses of its nodes"))
+        .nodeId();
+  }
+
+  /** Returns whether a word is the id or the address of a node. */
+  public static boolean isNamed(Member node, String word) {
+    if (!word.contains(":")) {
+      return node.nodeId() == Integer.parseInt(word);
+    }
+    Address address = Address.parse(word);
+    return address.port() == node.port() && address.host().equalsIgnoreCase(node.host());
+  }
+}

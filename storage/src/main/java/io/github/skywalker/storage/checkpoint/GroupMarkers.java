@@ -1,0 +1,162 @@
+package io.github.skywalker.storage.checkpoint;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The small files beside the checkpoints of a group, which record facts about its state for the
+ * next start. Thread: as for {@link GroupCheckpoints}.
+ */
+public final class GroupMarkers {
+
+  private static final String LOADING = "loading";
+
+  private static final String DISPUTED = "disputed";
+
+  private static final String DAMAGED = "damaged";
+
+  private final Disk disk;
+  private final Path directory;
+  private final CheckedFile skipped;
+
+  private final CheckedFile differentStates;
+
+  /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
+  private final Object loadingLock = new Object();
+
+  private volatile boolean isDamaged;
+
+  /** False if the file {@link #LOADING} was not listed, and not written since. */
+  private volatile boolean mayBeLoading;
+
+  GroupMarkers(Disk disk, Path directory) {
+    this.disk = disk;
+    this.directory = directory;
+    this.skipped = new CheckedFile(disk, directory, "skipped");
+    this.differentStates = new CheckedFile(disk, directory, "different-states");
+  }
+
+  /** Notes a name in the directory of the group. */
+  void listed(String name) {
+    skipped.listed(name);
+    differentStates.listed(name);
+    if (name.equals(DAMAGED)) {
+      isDamaged = true;
+    } else if (name.equals(LOADING)) {
+      mayBeLoading = true;
+    }
+  }
+
+  /** Notes that the directory is being deleted. */
+  void deleted() {
+    isDamaged = false;
+  }
+
+  /**
+   * Records durably that machines begin to load a checkpoint. After a crash, {@link #isLoading}
+   * then tells that a machine may have loaded only a part. Thread: any.
+   */
+  public void noteLoading(long instance) throws IOException {
+    synchronized (loadingLock) {
+      mayBeLoading = true;
+      DurableFiles.createDirectories(disk, directory);
+      DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
+    }
+  }
+
+  /** Records durably that all machines have loaded the checkpoint. Thread: any. */
+  public void noteLoaded() throws IOException {
+    noteLoadedIf(() -> true);
+  }
+
+  /**
+   * Like {@link #noteLoaded}, if a condition holds. No {@link #noteLoading} runs between the check
+   * and the change. Thread: any.
+   */
+  public void noteLoadedIf(BooleanSupplier condition) throws IOException {
+    synchronized (loadingLock) {
+      if (condition.getAsBoolean() && isLoading()) {
+        disk.delete(directory.resolve(LOADING));
+        disk.syncDirectory(directory);
+      }
+    }
+  }
+
+  /** Returns whether machines began to load a checkpoint, and did not finish. */
+  public boolean isLoading() throws IOException {
+    return mayBeLoading && disk.exists(directory.resolve(LOADING));
+  }
+
+  /**
+   * Records durably that the node has executed an instance for which another node holds a different
+   * value. The log may hold the value only as a vote.
+   */
+  public void noteDispute(long instance) throws IOException {
+    DurableFiles.createDirectories(disk, directory);
+    DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
+  }
+
+  /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */
+  public long disputedInstance() throws IOException {
+    byte[] text = DurableFiles.read(disk, directory.resolve(DISPUTED));
+    return text == null ? 0 : GroupCheckpoints.instanceOf("", new String(text, UTF_8));
+  }
+
+  /**
+   * Records durably that no machine may load the checkpoints, and that no node may get them. Rule
+   * H3.
+   *
+   * @param file the name of a damaged file in the newest checkpoint, or another cause
+   */
+  public void noteDamage(String file) throws IOException {
+    isDamaged = true;
+    DurableFiles.createDirectories(disk, directory);
+    DurableFiles.write(disk, directory.resolve(DAMAGED), file.getBytes(UTF_8));
+  }
+
+  /** Ends the effect of {@link #noteDamage}. */
+  public void forgetDamage() throws IOException {
+    if (disk.kind(directory.resolve(DAMAGED)) != Disk.Kind.NOTHING) {
+      DurableFiles.deleteTree(disk, directory.resolve(DAMAGED));
+    }
+    disk.syncDirectory(directory);
+    isDamaged = false;
+  }
+
+  /** Returns whether a {@link #noteDamage} is in effect. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  /** Returns the file of the {@link #noteDamage} that is in effect; null if there is none. */
+  public @Nullable String damagedFile() throws IOException {
+    byte[] name = isDamaged ? DurableFiles.read(disk, directory.resolve(DAMAGED)) : null;
+    return name == null ? null : new String(name, UTF_8);
+  }
+
+  /** Stores the list of the skipped commands durably, with a checksum. */
+  public void noteSkipped(byte[] list) throws IOException {
+    skipped.write(list);
+  }
+
+  /**
+   * Returns the list of the last {@link #noteSkipped}; no bytes if there was none.
+   *
+   * @throws DamagedException if the file is damaged
+   */
+  public byte[] skipped() throws IOException {
+    return skipped.read();
+  }
+
+  /** Returns the record of different digests, and of the decision between them. Rule H8. */
+  public CheckedFile differentStates() {
+    return differentStates;
+  }
+}
