@@ -30,6 +30,8 @@ public interface StateDigest extends AutoCloseable {
    *
    * @param pause call it after each small piece, such as a row, on the calling thread and without
    *     holding a lock. It is cheap, and blocks while the digest has used its share of the time.
+   *     When the node closes, it throws a {@link java.util.concurrent.CancellationException}; let
+   *     that pass.
    * @throws IOException as {@link #compute()}
    */
   default byte[] compute(Runnable pause) throws IOException {

@@ -76,6 +76,9 @@ public final class Watches<T> {
     /** The nodes that lack the next event, and those that they have named. */
     private final Set<T> asked = new HashSet<>(0);
 
+    /** The last of these nodes, until the watch is placed there. */
+    private @Nullable T toAsk;
+
     private Watcher(GroupKey group, Consumer<Result> receiver) {
       this.group = group;
       this.receiver = receiver;
@@ -103,7 +106,12 @@ public final class Watches<T> {
         return;
       }
       placedAt = clock.nanos();
-      T node = destinations.pick(group, preferred, failed);
+      // A node would pick its own replica again, although that lacks the event.
+      T node =
+          preferred != null && preferred.equals(toAsk)
+              ? toAsk
+              : destinations.pick(group, preferred, failed);
+      toAsk = null;
       if (node == null) {
         retry(null, null);
       } else {
@@ -130,6 +138,7 @@ public final class Watches<T> {
       if (result.getKind() == Result.Kind.FELL_BEHIND) {
         asked.add(node);
         if (better != null && asked.add(better)) {
+          toAsk = better;
           retry(node, better);
           return;
         }

@@ -23,13 +23,16 @@ public final class DigestSchedule {
   /** A shorter digest that has not ended at the next round has only waited for a thread. */
   private static final long LONG_NANOS = 50_000_000;
 
+  /** With less, the groups that reach a round first would take the time of all others. */
+  private static final long LEAST_SCALE_NANOS = 500_000_000;
+
   /** The time that digests may still take; negative if they have taken more. */
   private long creditNanos = MAX_CREDIT_NANOS;
 
   private long creditAt;
 
   /** Each debt of this size doubles all intervals. It is the highest cost since the full credit. */
-  private long scaleNanos = MAX_CREDIT_NANOS;
+  private long scaleNanos = LEAST_SCALE_NANOS;
 
   public DigestSchedule(long now) {
     creditAt = now;
@@ -39,7 +42,7 @@ public final class DigestSchedule {
     long earned = (now - creditAt) / TIME_FOR_EACH;
     creditAt += earned * TIME_FOR_EACH;
     creditNanos = Math.min(MAX_CREDIT_NANOS, creditNanos + earned);
-    scaleNanos = creditNanos == MAX_CREDIT_NANOS ? MAX_CREDIT_NANOS : scaleNanos;
+    scaleNanos = creditNanos == MAX_CREDIT_NANOS ? LEAST_SCALE_NANOS : scaleNanos;
     return creditNanos;
   }
 
@@ -53,6 +56,9 @@ public final class DigestSchedule {
 
     /** Whether its digests were long, and have outlasted a round. */
     private boolean wasSlow;
+
+    /** The credit of the node when the group reached the round before. */
+    private long earlierCredit;
 
     /**
      * Returns whether the group computes digests in a round that it has reached.
@@ -68,7 +74,10 @@ public final class DigestSchedule {
       boolean isCheap = !wasSlow && credit - costNanos >= MAX_CREDIT_NANOS / 2;
       // A replica that executes its log again reaches earlier rounds.
       double roundNanos = (double) (now - begunAt) / Math.max(1, round - last);
-      double shortage = Math.pow(2, (double) Math.max(0, -credit) / scaleNanos);
+      // The groups that have just taken the same round must not keep this one from it.
+      long debt = Math.max(0, -Math.max(credit, earlierCredit));
+      earlierCredit = credit;
+      double shortage = Math.pow(2, (double) debt / scaleNanos);
       if (!isCheap
           && Long.lowestOneBit(round) * roundNanos
               < MARGIN * TIME_FOR_EACH * costNanos * shortage) {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.paxos.budget.DigestSchedule;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.util.Clock;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -89,6 +90,9 @@ public final class DigestWork {
         worked(rounds, nanos);
         awaitBudget.run();
         begunAt = clock.nanos();
+      }
+      if (work.hasEnded()) {
+        throw new CancellationException("The node closes");
       }
     }
   }

@@ -170,7 +170,8 @@ public final class StateComparison {
             digests.put(machine, hash(state.compute(pause)));
           } catch (Exception | Error fault) {
             MemoryAlarm.check(fault);
-            if (fault.getCause() instanceof CancellationException) { // As during a close.
+            if (fault instanceof CancellationException
+                || fault.getCause() instanceof CancellationException) { // As during a close.
               log.debug("Group {}: the digest of machine {} was cancelled.", group, machine, fault);
               return;
             }

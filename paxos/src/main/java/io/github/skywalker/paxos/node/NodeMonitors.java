@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.controllers.health.ReadySignal;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ServiceMonitor;
 import io.github.skywalker.paxos.controllers.health.SizeCheck;
+import io.github.skywalker.paxos.controllers.health.StartProgress;
 import io.github.skywalker.paxos.controllers.health.StatisticsReader;
 import io.github.skywalker.paxos.controllers.health.WarningLog;
 import io.github.skywalker.paxos.controllers.masters.LinkWatch;
@@ -72,6 +73,7 @@ public final class NodeMonitors {
   private final TimeCheck time;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
+  private final StartProgress start;
   private final SizeCheck size = new SizeCheck();
   private final BooleanSupplier isSizeKnown;
   private final VolumeKeeper volume;
@@ -146,6 +148,7 @@ public final class NodeMonitors {
     this.warningLog = new WarningLog(replicas::warnings, clock);
     this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
     this.service = new ServiceMonitor(health::findings, clock);
+    this.start = new StartProgress(health::findings, groups::size, clock);
     long settledAt = clock.nanos() + SETTLING_NANOS;
     boolean isStatic = resources.options().managed().isEmpty();
     this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;
@@ -253,6 +256,7 @@ public final class NodeMonitors {
     }
     long began = clock.nanos();
     service.check();
+    start.check();
     warningLog.check();
     time.checkGroups();
     if (isSizeKnown.getAsBoolean()) {

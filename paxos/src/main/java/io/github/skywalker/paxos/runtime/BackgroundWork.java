@@ -78,6 +78,10 @@ public final class BackgroundWork {
     ended.complete(null);
   }
 
+  public boolean hasEnded() {
+    return ended.isDone();
+  }
+
   /** Returns a future that completes with {@link #end}. */
   CompletableFuture<Void> ended() {
     return ended;

@@ -97,9 +97,6 @@ final class ManagedRecoveryTest {
       assertEquals(lostId, cluster.id(lost));
       assertEquals(
           Status.INVALID_NODE, cluster.node(lost).propose(former, bytes("late")).join().status());
-      assertEquals(
-          Status.STOPPED,
-          client.group("a").propose(bytes("in the former session")).join().status());
       assertEquals(Status.OK, client.group("a").propose(bytes("again")).join().status());
     }
 

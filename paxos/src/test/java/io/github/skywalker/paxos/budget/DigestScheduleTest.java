@@ -96,6 +96,23 @@ class DigestScheduleTest {
   }
 
   @Test
+  void manyGroupsKeepTheLimitFromTheSecondMinuteOn() {
+    DigestSchedule node = new DigestSchedule(0);
+    List<Replica> groups = new ArrayList<>();
+    for (int group = 0; group < 20; group++) {
+      groups.add(new Replica(node, 0.1, 1));
+    }
+    run(groups, 1, 60);
+    long first = groups.stream().mapToLong(each -> each.workedNanos).sum();
+
+    run(groups, 61, 360);
+
+    long later = groups.stream().mapToLong(each -> each.workedNanos).sum() - first;
+    assertTrue(first < 10 * SECOND, first + " ns");
+    assertTrue(later < 300 * SECOND / 18, later + " ns");
+  }
+
+  @Test
   void aStateThatHasShrunkIsComparedInEachRoundAgain() {
     Replica replica = new Replica(new DigestSchedule(0), 30, 1);
     run(List.of(replica), 1, 10_000);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -58,11 +59,12 @@ final class DifferenceReportTest {
         public void close() {}
       };
 
+  private final BackgroundWork work = new BackgroundWork(loop);
   private final StateComparison comparison =
       new StateComparison(
           1,
           network,
-          new DigestWork(group -> loop, loop, new BackgroundWork(loop), () -> {}),
+          new DigestWork(group -> loop, loop, work, () -> {}),
           loop,
           loop,
           1_000,
@@ -93,6 +95,12 @@ final class DifferenceReportTest {
           @Override
           public byte[] compute() throws IOException {
             return computation.run();
+          }
+
+          @Override
+          public byte[] compute(Runnable pause) throws IOException {
+            pause.run();
+            return compute();
           }
 
           @Override
@@ -165,5 +173,15 @@ final class DifferenceReportTest {
     assertEquals(1, logged().size(), () -> "" + logged());
     assertTrue(logged().get(0).startsWith("WARN"), () -> "" + logged());
     assertTrue(comparison.takes(0, 2), "the next comparison takes place");
+  }
+
+  @Test
+  void aCloseEndsADigestAtItsNextPauseWithoutAWarning() {
+    work.end();
+
+    compare(0, 10, () -> fail("the digest has continued"));
+
+    assertEquals(1, closed);
+    assertEquals(List.of(), logged());
   }
 }

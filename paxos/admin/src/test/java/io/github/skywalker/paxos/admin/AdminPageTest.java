@@ -119,6 +119,8 @@ final class AdminPageTest {
     String address = open(nodes.get(0));
     awaitHealthy();
     browser.await("samples.length >= 5");
+    browser.await("document.querySelectorAll('#background .bar').length === 21");
+    browser.await("/\\d of \\d+ %/.test(" + textOf("background") + ")");
     picture("1-wide", 1280, 1500);
 
     third.destroyForcibly().waitFor();
