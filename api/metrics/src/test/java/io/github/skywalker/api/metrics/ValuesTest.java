@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.FeedStatistics;
@@ -68,7 +69,17 @@ final class ValuesTest {
                   new Lag("index", 2, 84, 0),
                   new Lag("cache", 1, 85, 3)),
               List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))),
-          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35, 71));
+          new NodeStatistics.Repairs(Map.of(RepairCause.NO_ROOM, 34L), 35, 71),
+          background());
+
+  private static Map<BackgroundJob, NodeStatistics.Job> background() {
+    Map<BackgroundJob, NodeStatistics.Job> jobs = new TreeMap<>();
+    for (BackgroundJob job : BackgroundJob.values()) {
+      int number = jobs.size() + 1;
+      jobs.put(job, new NodeStatistics.Job(Duration.ofSeconds(90 + number), number / 8.0));
+    }
+    return jobs;
+  }
 
   /** Returns a layout with three groups that lack replicas, of which two move. */
   private static Layout layout() {
@@ -218,6 +229,15 @@ final class ValuesTest {
     values.put("feed_consumers_overtaken", 1.0);
     values.put("consumer_lag_events{consumer=index}", 84.0);
     values.put("consumer_lag_events{consumer=absent}", Double.NaN);
+    STATISTICS
+        .background()
+        .forEach(
+            (kind, job) -> {
+              values.put(
+                  "background_work_seconds_total{kind=" + kind + "}",
+                  (double) job.worked().toSeconds());
+              values.put("background_share{kind=" + kind + "}", job.share());
+            });
     return values;
   }
 }

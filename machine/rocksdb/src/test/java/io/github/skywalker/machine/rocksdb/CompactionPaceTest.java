@@ -29,7 +29,7 @@ final class CompactionPaceTest {
   @Test
   void theLimitIsLiftedWhileACallerWaitsOrSpaceIsScarce() throws Exception {
     NativeLibrary.load(null);
-    BackgroundRate rate = new BackgroundRate(false);
+    BackgroundRate rate = new BackgroundRate(true);
     try {
       rate.check(0, false, 1);
       long paced = rate.limiter.getBytesPerSecond();
