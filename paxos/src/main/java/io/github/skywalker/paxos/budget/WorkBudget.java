@@ -1,6 +1,10 @@
 package io.github.skywalker.paxos.budget;
 
 import io.github.skywalker.api.BackgroundJob;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Divides the time of a node between its requests and its background jobs. Rule Q18.
@@ -31,6 +35,8 @@ public final class WorkBudget {
   /** Work of this length causes no pause, so that short pieces need no timers. */
   private static final long FREE_NANOS = 2_000_000;
 
+  private static final List<BackgroundJob> JOBS = List.of(BackgroundJob.values());
+
   private static final class Account {
     /** The work that pauses have not made up for. */
     double owedNanos;
@@ -40,7 +46,7 @@ public final class WorkBudget {
     long workedNanos;
   }
 
-  private final Account[] accounts = new Account[BackgroundJob.values().length];
+  private final Map<BackgroundJob, Account> accounts = new EnumMap<>(BackgroundJob.class);
   private double spare = 1;
   private long periodEnd;
   private boolean hasRequests;
@@ -51,11 +57,16 @@ public final class WorkBudget {
 
   public WorkBudget(long now) {
     periodEnd = now + PERIOD_NANOS;
-    for (int i = 0; i < accounts.length; i++) {
-      accounts[i] = new Account();
-      accounts[i].paidAt = now;
-      accounts[i].activeUntil = now;
+    for (BackgroundJob job : JOBS) {
+      Account account = new Account();
+      account.paidAt = now;
+      account.activeUntil = now;
+      accounts.put(job, account);
     }
+  }
+
+  private Account of(BackgroundJob job) {
+    return Objects.requireNonNull(accounts.get(job));
   }
 
   /** Returns the share that a job has under any load. */
@@ -104,8 +115,8 @@ public final class WorkBudget {
   /** Returns the part of the time in which a job may work now. At 1, it makes no pauses. */
   public double share(BackgroundJob job, long now) {
     advance(now);
-    for (int earlier = 0; earlier < job.ordinal() && spare < 1; earlier++) {
-      if (accounts[earlier].activeUntil - now > 0) {
+    for (int i = 0; JOBS.get(i) != job && spare < 1; i++) {
+      if (of(JOBS.get(i)).activeUntil - now > 0) {
         return minimum(job);
       }
     }
@@ -114,7 +125,7 @@ public final class WorkBudget {
 
   /** Notes a piece of work that has just ended. */
   public void worked(BackgroundJob job, long nanos, long now) {
-    Account account = accounts[job.ordinal()];
+    Account account = of(job);
     double share = share(job, now);
     pay(account, share, now - nanos);
     account.owedNanos += nanos;
@@ -127,7 +138,7 @@ public final class WorkBudget {
 
   /** Returns the time until a job may begin its next piece, if its share stays; 0 for at once. */
   public long pauseNanos(BackgroundJob job, long now) {
-    Account account = accounts[job.ordinal()];
+    Account account = of(job);
     double share = share(job, now);
     pay(account, share, now);
     if (share == 1 || account.owedNanos <= FREE_NANOS) {
@@ -146,6 +157,6 @@ public final class WorkBudget {
 
   /** Returns the sum of all pieces of a job. */
   public long workedNanos(BackgroundJob job) {
-    return accounts[job.ordinal()].workedNanos;
+    return of(job).workedNanos;
   }
 }

@@ -21,9 +21,16 @@ class WorkBudgetTest {
 
   private long now = -3_000 * MILLI; // A monotonic clock has any origin.
   private final WorkBudget budget = new WorkBudget(now);
-  private final LongConsumer idle = time -> {};
-  private final LongConsumer calm = time -> budget.synced(MILLI, time);
-  private final LongConsumer lateLoop = time -> budget.loopDelayed(20 * MILLI, time);
+
+  private void idle(long unusedTime) {}
+
+  private void calm(long time) {
+    budget.synced(MILLI, time);
+  }
+
+  private void lateLoop(long time) {
+    budget.loopDelayed(20 * MILLI, time);
+  }
 
   /** Returns the part of the time in which each job has worked. */
   private Map<BackgroundJob, Double> run(int millis, LongConsumer requests, BackgroundJob... jobs) {
@@ -44,15 +51,17 @@ class WorkBudgetTest {
 
   @Test
   void anIdleNodeRunsAllJobsAtFullSpeed() {
-    run(1_000, idle, BackgroundJob.values()).values().forEach(part -> assertEquals(1, part, 0.001));
+    run(1_000, this::idle, BackgroundJob.values())
+        .values()
+        .forEach(part -> assertEquals(1, part, 0.001));
   }
 
   @ParameterizedTest
   @EnumSource
   void aJobKeepsItsMinimumWhileTheLoopsAreLate(BackgroundJob job) {
-    run(2_000, lateLoop, BackgroundJob.values());
+    run(2_000, this::lateLoop, BackgroundJob.values());
 
-    double part = run(10_000, lateLoop, BackgroundJob.values()).get(job);
+    double part = run(10_000, this::lateLoop, BackgroundJob.values()).get(job);
 
     assertEquals(WorkBudget.minimum(job), part, 0.005);
   }
@@ -70,27 +79,27 @@ class WorkBudgetTest {
 
   @Test
   void workThatRestoresACopyGetsTheSpareTimeFirst() {
-    run(2_000, lateLoop, TRANSFER, BACKUP);
+    run(2_000, this::lateLoop, TRANSFER, BACKUP);
 
-    Map<BackgroundJob, Double> both = run(4_000, calm, TRANSFER, BACKUP);
+    Map<BackgroundJob, Double> both = run(4_000, this::calm, TRANSFER, BACKUP);
     assertEquals(0.4, both.get(TRANSFER), 0.02);
     assertEquals(0.05, both.get(BACKUP), 0.005);
 
-    run(1_100, calm, BACKUP);
-    assertTrue(run(1_000, calm, BACKUP).get(BACKUP) > 0.55);
+    run(1_100, this::calm, BACKUP);
+    assertTrue(run(1_000, this::calm, BACKUP).get(BACKUP) > 0.55);
   }
 
   @Test
   void fullSpeedReturnsSoonAfterTheLastRequest() {
-    run(2_000, lateLoop, DIGEST);
-    run(1_200, idle);
+    run(2_000, this::lateLoop, DIGEST);
+    run(1_200, this::idle);
 
-    assertEquals(1, run(100, idle, DIGEST).get(DIGEST), 0.001);
+    assertEquals(1, run(100, this::idle, DIGEST).get(DIGEST), 0.001);
   }
 
   @Test
   void aPieceThatHasHungDelaysItsJobForASecondAtMost() {
-    run(60_000, lateLoop);
+    run(60_000, this::lateLoop);
     budget.worked(BACKUP, 60_000 * MILLI, now);
 
     assertEquals(1_000, budget.pauseNanos(BACKUP, now) / (double) MILLI, 1);
