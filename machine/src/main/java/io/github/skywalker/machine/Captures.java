@@ -63,8 +63,8 @@ public final class Captures {
             then.failed(fault);
             return;
           }
-          if (runner
-              .isStopped()) { // The node may have closed the loop that would write the capture.
+          // The node may have closed the loop that would write the capture.
+          if (runner.isStopped()) {
             try (capture) {
               then.failed(new IOException("The state machines have stopped"));
             }
