@@ -16,23 +16,13 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MachineShare {
 
-  /** The budget of a node for the compactions of databases. Rule Q18. */
-  public interface Compactions {
-
-    /** Returns the allowed rate as a multiple of the least one; infinite on an idle node. */
-    double speed();
-
-    /** Notes a time in which compactions have run. */
-    void worked(long nanos);
-  }
-
   private static final int ASSUMED_FILE_LIMIT = 8192;
 
   /** A process uses few volumes, so none is ever removed. */
   private static final Map<Object, MachineShare> VOLUMES = new ConcurrentHashMap<>();
 
   private final Map<VolumePlan, Long> withheld = new ConcurrentHashMap<>();
-  private final Map<VolumePlan, Compactions> budgets = new ConcurrentHashMap<>();
+  private final Map<VolumePlan, CompactionBudget> budgets = new ConcurrentHashMap<>();
   private final AtomicLong requestsForSpace = new AtomicLong();
 
   /** Returns the share of the volume on which an existing directory lies. */
@@ -55,7 +45,7 @@ public final class MachineShare {
   }
 
   /** Adds the budget of the node with a plan. */
-  public void add(VolumePlan plan, Compactions budget) {
+  public void add(VolumePlan plan, CompactionBudget budget) {
     budgets.put(plan, budget);
   }
 
@@ -65,12 +55,12 @@ public final class MachineShare {
     budgets.remove(plan);
   }
 
-  /** Returns the lowest {@link Compactions#speed} of the nodes; 1 if there is none. */
+  /** Returns the lowest {@link CompactionBudget#speed} of the nodes; 1 if there is none. */
   public double compactionSpeed() {
-    return budgets.values().stream().mapToDouble(Compactions::speed).min().orElse(1);
+    return budgets.values().stream().mapToDouble(CompactionBudget::speed).min().orElse(1);
   }
 
-  /** See {@link Compactions#worked}. */
+  /** See {@link CompactionBudget#worked}. */
   public void compacted(long nanos) {
     budgets.values().forEach(budget -> budget.worked(nanos));
   }

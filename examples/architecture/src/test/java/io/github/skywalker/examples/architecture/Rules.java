@@ -315,7 +315,7 @@ final class Rules {
 
   private static boolean isOwnPurePackage(JavaClass from, String type) {
     return !type.equals(SHARE)
-        && Stream.of(LIFE, SPACE)
+        && Stream.of(LIFE, SPACE, BUDGET)
             .anyMatch(each -> isWithin(from.getName(), each) && isWithin(type, each));
   }
 

@@ -50,7 +50,7 @@ final class BackgroundRate {
    *
    * @param tables the largest backlog of a database
    * @param isUrgent whether compactions must free space
-   * @param speed see {@code MachineShare.Compactions#speed}
+   * @param speed see {@code CompactionBudget#speed}
    * @return the time since the last check, if flushes or compactions have written in it; else 0
    */
   synchronized long check(int tables, boolean isUrgent, double speed) {

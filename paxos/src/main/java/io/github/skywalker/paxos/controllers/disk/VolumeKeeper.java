@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.space.CompactionBudget;
 import io.github.skywalker.paxos.space.Demands;
 import io.github.skywalker.paxos.space.Division;
 import io.github.skywalker.paxos.space.GroupUsage;
@@ -306,7 +307,7 @@ public final class VolumeKeeper {
   }
 
   /** Lets the compactions on this volume follow the budget of the node. */
-  private record Compactions(BackgroundWork work) implements MachineShare.Compactions {
+  private record Compactions(BackgroundWork work) implements CompactionBudget {
     @Override
     public double speed() {
       double part = work.share(BackgroundJob.COMPACTION);
