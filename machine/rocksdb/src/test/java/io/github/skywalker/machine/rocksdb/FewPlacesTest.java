@@ -3,7 +3,6 @@ package io.github.skywalker.machine.rocksdb;
 import static io.github.skywalker.machine.rocksdb.Texts.bytes;
 import static io.github.skywalker.machine.rocksdb.Texts.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Execution;
@@ -15,6 +14,7 @@ import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +120,7 @@ class FewPlacesTest {
       append(client, "a", "a");
       append(client, "b", "ab");
       append(client, "c", "abc");
+      awaitClosedDatabases();
       stop(2);
       append(client, "d", "abcd");
       start(2);
@@ -131,10 +132,17 @@ class FewPlacesTest {
       inAll(name -> CODECS.on(node.group(name)).query("", ReadConsistency.LINEARIZABLE))
           .forEach(row -> assertEquals("abcde", row));
     }
-    long marks =
-        MoreFiles.listFiles(directory.resolve("node2/rocks")).stream()
-            .filter(database -> Files.exists(database.resolve(IdleMark.FILE)))
-            .count();
-    assertTrue(marks > NAMES.size() / 2, () -> marks + " databases were closed");
+    awaitClosedDatabases();
+  }
+
+  /** Checkpoints open the databases, and wait for the budget of a busy node. */
+  private void awaitClosedDatabases() {
+    Await.slowly(60, "closed databases")
+        .until(
+            () ->
+                MoreFiles.listFiles(directory.resolve("node2/rocks")).stream()
+                    .filter(database -> Files.exists(database.resolve(IdleMark.FILE)))
+                    .count(),
+            marks -> marks > NAMES.size() / 2);
   }
 }
