@@ -140,7 +140,7 @@ function show(state) {
   const names = new Map(nodes.map(node => [node.id, nodeName(node.id, "Node ")]));
   charts.forEach(chart => chart.update(samples, names));
   match($("nodes").tBodies[0], nodes, node => node.id, () => row($("nodes"), 9), showNode);
-  match($("background").tBodies[0], nodes.filter(node => node.background?.DIGEST), node => node.id, () => row($("background"), 8), showBackground);
+  showBackgrounds();
   showBacklogs($("consumers"), state.feeds?.consumers);
   showBacklogs($("targets"), state.feeds?.targets);
   match($("source"), nodes, node => node.id, node => new Option(nodeName(node.id, "node "), node.id), () => {});
@@ -201,6 +201,17 @@ function showNode(line, node) {
 }
 
 const JOBS = ["CATCH_UP", "TRANSFER", "CHECKPOINT", "BACKUP", "COMPACTION", "DIGEST", "VERIFICATION"];
+
+const MAX_BACKGROUND_ROWS = 12;
+
+/** Shows the nodes whose background work takes the most time, in the order of all nodes. */
+function showBackgrounds() {
+  const known = nodes.filter(node => node.background?.DIGEST);
+  const used = node => JOBS.reduce((sum, job) => sum + node.background[job][0], 0);
+  const busiest = new Set([...known].sort((a, b) => used(b) - used(a)).slice(0, MAX_BACKGROUND_ROWS));
+  text($("background-title"), `Background work${busiest.size < known.length ? `, highest ${busiest.size} of ${known.length} nodes` : ""}`);
+  match($("background").tBodies[0], known.filter(node => busiest.has(node)), node => node.id, () => row($("background"), 8), showBackground);
+}
 
 function showBackground(line, node) {
   fill(line.cells[0], nodeName(node.id, "Node "));

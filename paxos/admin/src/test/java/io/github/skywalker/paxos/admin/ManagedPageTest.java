@@ -297,6 +297,7 @@ final class ManagedPageTest {
                 + " cell.textContent).join()"));
     awaitText("placement-range", "1 to 20 of 10,000");
     awaitText("charts", "highest 12 of 100 nodes");
+    awaitCount("#background tbody tr", 12);
     assertTrue(Integer.parseInt(browser.run("return $('problems').children.length")) < 10);
     assertTrue(
         Integer.parseInt(browser.run("return document.querySelectorAll('*').length")) < 7_000);
