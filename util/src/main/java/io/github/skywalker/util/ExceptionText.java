@@ -2,23 +2,30 @@ package io.github.skywalker.util;
 
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Quotes the exceptions of the application in texts. Their messages may contain the commands of
- * users, and the texts travel between nodes as parts of longer ones. So a quotation has marks,
- * {@code [[class: message]]}, by which the admin port finds the message and hides it. A tab follows
- * the opening brackets. Names have no control characters, so none is taken for a quotation.
+ * users, and the released API lets a front end hide or show them in any text. So a quotation always
+ * reads {@code java.lang.Error with the message "text"}, with a backslash before each quotation
+ * mark and backslash of the message.
  */
 public final class ExceptionText {
 
   /** Exceptions may quote a whole command, and reports and messages repeat the text. */
   private static final int MAX_CHARACTERS = 1_000;
 
-  private static final Pattern QUOTATION =
-      Pattern.compile("\\[\\[\\t([^\\s:\\[\\]]+): ([^\\n]*?)\\]\\](?!\\])");
+  private static final String OPENING = " with the message \"";
+
+  /**
+   * The part of a quotation behind the class. A name can contain the opening words too. Such a
+   * false opening does not reach across the next one, so the true quotation is still found.
+   */
+  static final Pattern MESSAGE =
+      Pattern.compile(OPENING + "((?:(?!" + OPENING + ")[^\"\\\\\\n]|\\\\[\"\\\\])*+)\"");
 
   /** Java and native libraries pass these errors of the system on only as text. */
   private static final Pattern SHORTAGE =
@@ -29,14 +36,13 @@ public final class ExceptionText {
 
   private ExceptionText() {}
 
-  /** Returns the class and the message of an exception, as a bounded line without marks. */
+  /** Returns the class and the message of an exception, as a bounded line. */
   public static String of(Throwable thrown) {
     String name = thrown.getClass().getName();
     try { // The message is user code too, and may fail.
       String message = thrown.getLocalizedMessage();
       String whole = message == null ? name : name + ": " + message;
-      // The search for marks can take quadratic time, so it gets a bounded text.
-      return line(withoutMarks(truncate(whole, MAX_CHARACTERS, "...")));
+      return line(withMessages(truncate(whole, MAX_CHARACTERS, "...")));
     } catch (RuntimeException | StackOverflowError fault) {
       return name + " (its message throws " + fault.getClass().getName() + ")";
     }
@@ -63,27 +69,9 @@ public final class ExceptionText {
     return text.length() <= max ? text : text.substring(0, max - mark.length()) + mark;
   }
 
-  /** Returns an exception with marks. */
+  /** Returns the quotation of an exception. */
   public static String quote(Throwable thrown) {
     return quote(of(thrown));
-  }
-
-  /** Adds the marks to a result of {@link #of}, if it has a message. */
-  public static String quote(String exception) {
-    return exception.matches("(?s)[^\\s:]+: .*")
-        ? "[[\t" + exception.replaceAll("\\](?=\\])", "] ") + "]]"
-        : exception;
-  }
-
-  /**
-   * Replaces each quotation in a text by the class of its exception, and by a shortage that it
-   * names.
-   */
-  public static String withoutMessages(String text) {
-    return QUOTATION
-        .matcher(text)
-        .replaceAll(
-            found -> "$1" + shortageIn(found.group(2)).map(words -> " (" + words + ")").orElse(""));
   }
 
   /** Returns the words of a message that name a shortage. They contain no data of users. */
@@ -91,23 +79,52 @@ public final class ExceptionText {
     return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
   }
 
-  /** Removes the marks from a text. */
-  public static String withoutMarks(String text) {
-    return QUOTATION.matcher(text).replaceAll("$1: $2");
+  /** Returns the quotation for a result of {@link #of}. */
+  public static String quote(String exception) {
+    int colon = exception.indexOf(": ");
+    return exception.matches("(?s)[^\\s:]+: .*")
+        ? exception.substring(0, colon) + quoteMessage(exception.substring(colon + 2))
+        : exception;
   }
 
-  /** Shortens a text, and leaves no message without its marks. The beginning and the end stay. */
+  /** Without a final blank, the end of a message cannot be taken for an opening. */
+  private static String quoteMessage(String message) {
+    return OPENING + message.stripTrailing().replaceAll("[\"\\\\]", "\\\\$0") + '"';
+  }
+
+  /** Returns false if a text has no quotation. Faster than a search with {@link #MESSAGE}. */
+  static boolean hasQuotation(String text) {
+    return text.contains(OPENING);
+  }
+
+  /** Returns the message in the last group of a match of {@link #MESSAGE}. */
+  static String messageOf(MatchResult found) {
+    return found.group(found.groupCount()).replaceAll("\\\\([\"\\\\])", "$1");
+  }
+
+  private static String replaceMessages(String text, UnaryOperator<String> replacement) {
+    return MESSAGE
+        .matcher(text)
+        .replaceAll(found -> Matcher.quoteReplacement(replacement.apply(messageOf(found))));
+  }
+
+  /** Leaves of each quotation the class, and a shortage that the message names. */
+  public static String withoutMessages(String text) {
+    return replaceMessages(
+        text, message -> shortageIn(message).map(words -> " (" + words + ")").orElse(""));
+  }
+
+  /** Writes each quotation as Java does. The messages cannot be hidden after that. */
+  public static String withMessages(String text) {
+    return replaceMessages(text, message -> ": " + message);
+  }
+
+  /** Shortens a text, and cuts no quotation in two. The beginning and the end stay. */
   public static String shorten(String text, int max) {
     if (text.length() <= max) {
       return text;
     }
-    String brief =
-        QUOTATION
-            .matcher(text)
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        quote(found.group(1) + ": " + truncate(found.group(2), max / 4, "…"))));
+    String brief = replaceMessages(text, message -> quoteMessage(truncate(message, max / 4, "…")));
     if (brief.length() <= max) {
       return brief;
     }

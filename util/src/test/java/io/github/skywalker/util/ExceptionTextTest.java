@@ -12,7 +12,20 @@ import org.junit.jupiter.api.Test;
 
 final class ExceptionTextTest {
   private static final List<String> PARTS =
-      List.of("secret", "]", "]]", "[[", "[[\ta.B: ", ": ", " ", "\n", "\u2028", "$1", "\\", "\"");
+      List.of(
+          "secret",
+          "]",
+          "]]",
+          "[[",
+          "[[\ta.B: ",
+          ": ",
+          " ",
+          "\n",
+          "\u2028",
+          "$1",
+          " with the message ",
+          "\\",
+          "\"");
 
   @Test
   void aHiddenMessageStillNamesItsShortage() {
@@ -27,18 +40,9 @@ final class ExceptionTextTest {
     String text = "failed: " + ExceptionText.quote(new IllegalStateException("a[0]")) + ", at 5";
 
     assertEquals(
-        "failed: java.lang.IllegalStateException: a[0], at 5", ExceptionText.withoutMarks(text));
+        "failed: java.lang.IllegalStateException: a[0], at 5", ExceptionText.withMessages(text));
     assertEquals(
         "failed: java.lang.IllegalStateException, at 5", ExceptionText.withoutMessages(text));
-  }
-
-  @Test
-  void aHugeMessageWithUnclosedMarksIsQuotedInBoundedTime() {
-    Error huge = new Error("[[\ta: ".repeat(200_000));
-
-    String text = assertTimeoutPreemptively(Duration.ofSeconds(10), () -> ExceptionText.of(huge));
-
-    assertEquals(1_000, text.length());
   }
 
   @Test
@@ -47,11 +51,11 @@ final class ExceptionTextTest {
     String text = names + ExceptionText.quote(new Error("secret"));
 
     assertEquals(names + "java.lang.Error", ExceptionText.withoutMessages(text));
-    assertEquals(names + "java.lang.Error: secret", ExceptionText.withoutMarks(text));
+    assertEquals(names + "java.lang.Error: secret", ExceptionText.withMessages(text));
   }
 
   @Test
-  void noMessageGetsOutOfItsMarksAlsoInAShortenedText() {
+  void noMessageGetsOutOfItsQuotationAlsoInAShortenedText() {
     SplittableRandom random = new SplittableRandom(1);
     for (int run = 0; run < 2_000; run++) {
       StringBuilder message = new StringBuilder();
@@ -64,6 +68,31 @@ final class ExceptionTextTest {
       assertFalse(ExceptionText.withoutMessages(text).contains("secret"), text);
       assertFalse(ExceptionText.withoutMessages(brief).contains("secret"), brief);
       assertTrue(brief.endsWith(" advice") && brief.length() <= 503, brief);
+    }
+  }
+
+  @Test
+  void aHugeMessageWithUnclosedQuotationsIsQuotedInBoundedTime() {
+    Error huge = new Error(" with the message \"".repeat(200_000));
+
+    String text = assertTimeoutPreemptively(Duration.ofSeconds(10), () -> ExceptionText.of(huge));
+
+    assertEquals(1_000, text.length());
+  }
+
+  @Test
+  void aQuotationReadsAsPlainEnglish() {
+    assertEquals(
+        "java.lang.Error with the message \"no \\\"a\\\"\"",
+        ExceptionText.quote(new Error("no \"a\"")));
+  }
+
+  @Test
+  void aNameWithTheOpeningWordsUncoversNoMessage() {
+    for (String end : List.of("", "\"", "\"\\", "\" a", "\"\\\\")) {
+      String text = "a with the message " + end + " " + ExceptionText.quote(new Error("secret"));
+
+      assertFalse(ExceptionText.withoutMessages(text).contains("secret"), text);
     }
   }
 }

@@ -44,6 +44,11 @@ public final class LogLines implements AutoCloseable {
         .toList();
   }
 
+  /** Returns the texts of all lines. */
+  public List<String> all() {
+    return events.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
   /** Returns the number of lines that contain all these parts. A line begins with its level. */
   public long count(String... parts) {
     return events.stream()

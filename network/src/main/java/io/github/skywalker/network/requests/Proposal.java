@@ -6,8 +6,8 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.WireText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,21 +96,20 @@ final class Proposal implements Runnable {
   /** Sets the result, unless the proposal has one. */
   void end(ProposeResult outcome) {
     if (result == null) {
-      result = outcome.status() == Status.OK ? outcome : withoutMarks(outcome);
+      result = outcome.status() == Status.OK ? outcome : read(outcome);
       if (outcome.output() instanceof HeldBytes held) {
         held.retain(); // Until the callback.
       }
     }
   }
 
-  /** Applications show the detail to their users. Only the admin port needs the marks. */
-  private static ProposeResult withoutMarks(ProposeResult failed) {
+  private static ProposeResult read(ProposeResult failed) {
     return new ProposeResult(
         failed.status(),
         failed.instance(),
         failed.output(),
         failed.master(),
-        ExceptionText.withoutMarks(failed.detail()));
+        WireText.read(failed.detail()));
   }
 
   /** Whether the result leaves it open that a request on its way executes the proposal. */

@@ -6,8 +6,8 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
-import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.WireText;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -137,8 +137,6 @@ final class Query<T> {
   }
 
   void fail(Status status, String why) {
-    // The admin port shows failed calls of feeds, and needs the marks to hide exceptions.
-    String text = kind == GroupRequest.Kind.FEED_CALL ? why : ExceptionText.withoutMarks(why);
-    answer.completeExceptionally(new NodeException(status, text));
+    answer.completeExceptionally(new NodeException(status, WireText.read(why)));
   }
 }

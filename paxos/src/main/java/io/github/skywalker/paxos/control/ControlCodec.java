@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ResultField;
 import io.github.skywalker.proto.ResultRow;
+import io.github.skywalker.util.WireText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +25,17 @@ final class ControlCodec {
   static ControlAnswer.Builder write(ControlResult result) {
     ControlAnswer.Builder answer = ControlAnswer.newBuilder();
     result.master().ifPresent(master -> answer.setMaster(MessageCodec.write(master)));
-    return answer.setStatus(result.status().name()).setDetail(result.detail());
+    return answer.setStatus(result.status().name()).setDetail(WireText.write(result.detail()));
   }
 
   static ControlResult read(ControlAnswer answer) {
     Optional<Member> master =
         answer.hasMaster() ? Optional.of(ReportCodec.read(answer.getMaster())) : Optional.empty();
     return new ControlResult(
-        status(answer.getStatus()), answer.getDetail(), OptionalLong.empty(), master);
+        status(answer.getStatus()),
+        WireText.read(answer.getDetail()),
+        OptionalLong.empty(),
+        master);
   }
 
   /** Returns the result in a row of an operation that changes a group. */
@@ -60,9 +64,9 @@ final class ControlCodec {
           } else if (value instanceof Boolean flag) {
             field.setFlag(flag);
           } else if (value instanceof List<?> list) {
-            list.forEach(each -> field.addList(each.toString()));
+            list.forEach(each -> field.addList(WireText.write(each.toString())));
           } else {
-            field.setText(value.toString());
+            field.setText(WireText.write(value.toString()));
           }
         });
     return written.build();
@@ -74,10 +78,10 @@ final class ControlCodec {
       fields.put(
           field.getName(),
           switch (field.getValueCase()) {
-            case TEXT -> field.getText();
+            case TEXT -> WireText.read(field.getText());
             case NUMBER -> field.getNumber();
             case FLAG -> field.getFlag();
-            case VALUE_NOT_SET -> List.copyOf(field.getListList());
+            case VALUE_NOT_SET -> field.getListList().stream().map(WireText::read).toList();
           });
     }
     return fields;

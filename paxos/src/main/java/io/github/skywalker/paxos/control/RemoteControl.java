@@ -247,7 +247,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
         .thenApply(
             answer -> {
               if (!answer.hasNode()) {
-                throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+                throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
               }
               try {
                 return ReportCodec.read(answer.getNode());
@@ -271,7 +271,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
         .thenApply(
             answer -> {
               if (!ControlCodec.read(answer).isOk()) {
-                throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+                throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
               }
               return new StopCheck(
                   answer.getObstaclesList().stream().map(ReportCodec::read).toList());

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.WireText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -129,7 +130,7 @@ public final class FailedCommands {
             node,
             State.DOWN,
             List.of(),
-            "it has stopped: " + ExceptionText.quote(answer.getDetail()));
+            "it has stopped: " + ExceptionText.quote(WireText.read(answer.getDetail())));
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */

@@ -27,7 +27,7 @@ public final class ReplayFailure extends AssertionError {
   }
 
   private static String message(MachineFailure failure) {
-    StringBuilder text = new StringBuilder(ExceptionText.withoutMarks(failure.describe()));
+    StringBuilder text = new StringBuilder(ExceptionText.withMessages(failure.describe()));
     List<FailedCommand.Command> all = failure.commands();
     for (FailedCommand.Command each : all.subList(0, Math.min(all.size(), SHOWN_COMMANDS))) {
       text.append("\n  command ").append(each.number()).append(": ");

@@ -13,7 +13,7 @@ import io.github.skywalker.util.ExceptionText;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The client port shows the exception of a machine without the marks of the library. */
+/** The client port shows the exception of a machine as Java writes it. */
 final class QuotedExceptionsTest {
   private static final String QUOTED = ExceptionText.quote(new Error("broken"));
 

@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.admin;
 
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that JSON cannot express becomes null.
  */
 final class Json {
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
 
   private final StringBuilder out = new StringBuilder();
 
@@ -17,6 +22,16 @@ final class Json {
     Json json = new Json();
     json.add(value);
     return json.out.toString();
+  }
+
+  /** Returns the text for which {@link #write} has returned a literal. */
+  static String readText(String literal) {
+    return ESCAPE
+        .matcher(literal.substring(1, literal.length() - 1))
+        .replaceAll(
+            code ->
+                Matcher.quoteReplacement(
+                    String.valueOf((char) HexFormat.fromHexDigits(code.group(1)))));
   }
 
   private void add(@Nullable Object value) {

@@ -13,7 +13,6 @@ record Response(HttpResponseStatus status, String type, byte[] content) {
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private static final String JSON = "application/json";
-  private static final String JSON_TAB = "\\u0009";
 
   /** {@link Json} writes no quotation mark within a text. */
   private static final Pattern JSON_TEXT = Pattern.compile("\"[^\"]*\"");
@@ -46,12 +45,10 @@ record Response(HttpResponseStatus status, String type, byte[] content) {
             ? change.apply(all)
             : JSON_TEXT
                 .matcher(all)
-                .replaceAll(text -> Matcher.quoteReplacement(changeJson(text.group(), change)));
+                .replaceAll(
+                    text ->
+                        Matcher.quoteReplacement(
+                            Json.write(change.apply(Json.readText(text.group())))));
     return new Response(status, type, changed.getBytes(StandardCharsets.UTF_8));
-  }
-
-  /** The tab is the only character of an exception's marks that {@link Json} escapes. */
-  private static String changeJson(String text, UnaryOperator<String> change) {
-    return change.apply(text.replace(JSON_TAB, "\t")).replace("\t", JSON_TAB);
   }
 }

@@ -13,6 +13,7 @@ import io.github.skywalker.proto.GroupStatus;
 import io.github.skywalker.proto.NodeProblem;
 import io.github.skywalker.proto.NodeStatus;
 import io.github.skywalker.proto.StatusWanted;
+import io.github.skywalker.util.WireText;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.TreeSet;
@@ -49,13 +50,13 @@ public final class ReportCodec {
             .setFreeDiskBytes(report.freeDiskBytes())
             .setTotals(StatisticsCodec.write(report.statistics()))
             .setFound(report.foundGroups())
-            .addAllWarnings(report.warnings());
+            .addAllWarnings(report.warnings().stream().map(WireText::write).toList());
     for (Problem problem : report.problems()) {
       out.addProblems(
           NodeProblem.newBuilder()
               .setKind(problem.kind().name())
               .setGroups(problem.groups())
-              .setText(problem.text()));
+              .setText(WireText.write(problem.text())));
     }
     report.shownGroups().forEach(group -> out.addShown(write(group)));
     return out.build();
@@ -70,7 +71,7 @@ public final class ReportCodec {
         .setLag(group.lag())
         .setPending(group.pendingProposals())
         .setCheckpoint(group.checkpointInstance())
-        .setProblem(group.problem())
+        .setProblem(WireText.write(group.problem()))
         .build();
   }
 
@@ -85,22 +86,25 @@ public final class ReportCodec {
         in.getFreeDiskBytes(),
         StatisticsCodec.read(in.getTotals()),
         in.getProblemsList().stream()
-            .map(each -> new Problem(kind(each.getKind()), each.getGroups(), each.getText()))
+            .map(
+                each ->
+                    new Problem(
+                        kind(each.getKind()), each.getGroups(), WireText.read(each.getText())))
             .toList(),
         in.getFound(),
         in.getShownList().stream().map(ReportCodec::read).toList(),
-        in.getWarningsList());
+        in.getWarningsList().stream().map(WireText::read).toList());
   }
 
   public static GroupProblem write(Health.Problem problem) {
     return GroupProblem.newBuilder()
         .addAllGroups(problem.groups())
-        .setReason(problem.reason())
+        .setReason(WireText.write(problem.reason()))
         .build();
   }
 
   public static Health.Problem read(GroupProblem in) {
-    return new Health.Problem(new TreeSet<>(in.getGroupsList()), in.getReason());
+    return new Health.Problem(new TreeSet<>(in.getGroupsList()), WireText.read(in.getReason()));
   }
 
   public static Member read(io.github.skywalker.proto.Member in) {
@@ -123,6 +127,6 @@ public final class ReportCodec {
         in.getLag(),
         in.getPending(),
         in.getCheckpoint(),
-        in.getProblem());
+        WireText.read(in.getProblem()));
   }
 }

@@ -410,7 +410,7 @@ public final class LocalReplicas {
     }
   }
 
-  /** Marks the message of an exception, because reports name the root cause of a failure. */
+  /** Quotes the message of an exception, because reports name the root cause of a failure. */
   private static void callType(GroupType type, GroupOptions.Builder builder) throws IOException {
     try {
       type.configure(builder);
