@@ -22,6 +22,16 @@ final class GroupCursor {
   /** The pause between two checks of a group that is left out. */
   private static final long LEFT_OUT_NANOS = 2_000_000_000L;
 
+  private enum Phase {
+    FOLLOWED,
+    /** The policy has refused the last watch, and the listener decides how to go on. */
+    DENIED,
+    /** The listener has left the group out, so only its deletion matters. */
+    LEFT_OUT,
+    /** The group is left out until the policy allows it again. */
+    AWAITS_RIGHT
+  }
+
   final GroupKey key;
   final FeedPoll.Watch.Builder watch = FeedPoll.Watch.newBuilder();
 
@@ -33,11 +43,7 @@ final class GroupCursor {
   private final @Nullable PageLoader pages;
 
   private String name;
-  private boolean isLeftOut;
-
-  /** Whether the policy has refused the last watch, or one since the group is left out. */
-  private boolean isDenied;
-
+  private Phase phase = Phase.FOLLOWED;
   private boolean isStopped;
 
   /** Whether the listener has taken an error since the last events. */
@@ -147,7 +153,12 @@ final class GroupCursor {
   }
 
   private void received(Result result) {
-    isDenied = result.getIsDenial() || (isLeftOut && isDenied);
+    boolean isLeftOut = phase == Phase.LEFT_OUT || phase == Phase.AWAITS_RIGHT;
+    if (result.getIsDenial()) {
+      phase = isLeftOut ? Phase.AWAITS_RIGHT : Phase.DENIED;
+    } else if (!isLeftOut) {
+      phase = Phase.FOLLOWED;
+    }
     if (isLeftOut && result.getKind() != Result.Kind.NO_GROUP) {
       reader.later(LEFT_OUT_NANOS, this::checkLeftOut);
       return;
@@ -224,7 +235,10 @@ final class GroupCursor {
     } else if (reader.selection.group() != null) {
       reader.fail(error);
     } else {
-      isLeftOut = true;
+      phase =
+          phase == Phase.DENIED || phase == Phase.AWAITS_RIGHT
+              ? Phase.AWAITS_RIGHT
+              : Phase.LEFT_OUT;
       if (pages != null) {
         queue.addDeletion(name); // The copy would stay incomplete.
       }
@@ -237,7 +251,7 @@ final class GroupCursor {
   private void checkLeftOut() {
     if (isStopped) {
       return;
-    } else if (!isDenied) {
+    } else if (phase != Phase.AWAITS_RIGHT) {
       watcher.await(watch);
       return;
     }
@@ -255,8 +269,7 @@ final class GroupCursor {
   }
 
   private void readmit(FeedAnswer status) {
-    isLeftOut = false;
-    isDenied = false;
+    phase = Phase.FOLLOWED;
     if (isStopped) {
       return;
     } else if (pages != null) {
