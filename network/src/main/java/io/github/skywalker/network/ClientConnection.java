@@ -62,6 +62,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     }
 
     @Override
+    public boolean isGone() {
+      return !channel.isActive();
+    }
+
+    @Override
     public void reply(GroupReply reply) {
       replies.add(new OutgoingReply(reply, null, this));
     }

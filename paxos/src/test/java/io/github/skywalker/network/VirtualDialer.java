@@ -127,6 +127,11 @@ public final class VirtualDialer implements ClientTransport {
     }
 
     @Override
+    public boolean isGone() {
+      return isClosed;
+    }
+
+    @Override
     public void reply(GroupReply reply) {
       tell(() -> listener.received(List.of(reply)));
     }

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -110,6 +112,9 @@ public final class HookedWorld implements World {
 
   /** Returns whether an arriving message is dropped. */
   volatile Predicate<Envelope> drops = message -> false;
+
+  /** Returns whether the test takes a task of the loop with a name, in place of that loop. */
+  volatile BiPredicate<String, Runnable> diverts = (loop, task) -> false;
 
   /** Timers with a longer delay than this never fire. */
   volatile long longestTimerNanos = Long.MAX_VALUE;
@@ -188,12 +193,18 @@ public final class HookedWorld implements World {
 
   @Override
   public List<? extends TaskLoop> crew(String owner, List<String> roles) {
-    return machine.crew(owner, roles);
+    List<TaskLoop> crew = new ArrayList<>(machine.crew(owner, roles));
+    for (int i = 0; i < crew.size(); i++) {
+      if (crew.get(i) instanceof RunLoop virtual) {
+        crew.set(i, new HookedLoop(roles.get(i), virtual));
+      }
+    }
+    return crew;
   }
 
   @Override
   public RunLoop onDemandLoop(String name) {
-    return new HookedLoop(machine.onDemandLoop(name));
+    return new HookedLoop(name, machine.onDemandLoop(name));
   }
 
   @Override
@@ -207,7 +218,7 @@ public final class HookedWorld implements World {
   }
 
   private RunLoop named(String name, RunLoop real) {
-    RunLoop loop = new HookedLoop(real);
+    RunLoop loop = new HookedLoop(name, real);
     loops.put(name, loop);
     return loop;
   }
@@ -414,15 +425,19 @@ public final class HookedWorld implements World {
 
   /** A loop whose timers use the node's clock. */
   private final class HookedLoop implements RunLoop {
+    private final String name;
     private final RunLoop loop;
 
-    HookedLoop(RunLoop loop) {
+    HookedLoop(String name, RunLoop loop) {
+      this.name = name;
       this.loop = loop;
     }
 
     @Override
     public void execute(Runnable task) {
-      loop.execute(task);
+      if (!diverts.test(name, task)) {
+        loop.execute(task);
+      }
     }
 
     @Override

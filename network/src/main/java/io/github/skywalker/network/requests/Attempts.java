@@ -84,6 +84,9 @@ final class Attempts<T> {
   /** Whether any node has confirmed that since the last result. */
   private boolean wasSlow;
 
+  /** Whether the node has begun the query on a captured state. A repetition would be as slow. */
+  private boolean isComputed;
+
   /** The last {@link Destinations#progressOfFrame} that has counted as a confirmation. */
   private long progressOfFrame;
 
@@ -210,7 +213,8 @@ final class Attempts<T> {
     if (node == null || now - silentSince < silenceNanos()) {
       return false;
     }
-    if (confirmations > 0 && now - progressAt > timeoutNanos / 2) { // Its machines may hang.
+    if (confirmations > 0 && !isComputed && now - progressAt > timeoutNanos / 2) {
+      // Its machines may hang.
       fail("a node has worked on the request for half of the timeout", now);
       return true;
     }
@@ -260,6 +264,7 @@ final class Attempts<T> {
     if (answer.getKind() == GroupReply.Kind.WORKING) {
       confirmations++;
       wasSlow = true;
+      isComputed |= answer.getIsComputing();
       silentSince = now;
       return false;
     }
@@ -282,6 +287,7 @@ final class Attempts<T> {
     silentSince = now;
     openProbes = 0;
     confirmations = 0;
+    isComputed = false;
   }
 
   private long patienceNanos() {

@@ -20,6 +20,11 @@ public interface Requester {
     return 0;
   }
 
+  /** Whether the sender is a client whose connection has ended, so that it gets no reply. */
+  default boolean isGone() {
+    return false;
+  }
+
   /** Sends a reply. Each single request is answered exactly once; see {@link Runs}. */
   void reply(GroupReply reply);
 

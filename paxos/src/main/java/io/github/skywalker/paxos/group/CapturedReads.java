@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The reads of one group whose state is captured. They are answered one at a time. A read that
  * fails before its turn releases its state and its place, so a query that hangs holds only its own.
- * Rule R7. Thread: any.
+ * A routed query that has begun has only the deadline of its sender, which would repeat it after a
+ * failure. Rule R7. Thread: any.
  */
 final class CapturedReads {
   private static final Logger log = LoggerFactory.getLogger(CapturedReads.class);
@@ -45,6 +46,9 @@ final class CapturedReads {
   private final ArrayDeque<Job> waiting = new ArrayDeque<>(0);
   private @Nullable PendingRead running;
   private boolean hasTurn;
+
+  /** Whether the running read is past its deadline. Changed under the lock. */
+  private volatile boolean isOverdue;
 
   /**
    * Creates an empty queue.
@@ -86,6 +90,9 @@ final class CapturedReads {
     }
     if (job != null) {
       job.read.finish(job.reading, results);
+      synchronized (this) {
+        isOverdue = false;
+      }
       answers.answer(List.of(job.read), true);
       lane.get().execute(this::runNext);
       job.release(); // Last, since it may throw.
@@ -95,28 +102,43 @@ final class CapturedReads {
   /** Fails the reads whose deadline has passed. Returns whether others remain. */
   boolean timeOut(Supplier<NodeException> why) {
     long now = context.clock().nanos();
-    if (fail(read -> read.deadlineNanos - now <= 0, why)) {
+    if (becomesOverdue(now)) {
+      context.progressed().run();
       log.warn(
           "Group {}: a query from a captured state still runs after its timeout, and further such"
               + " queries wait behind it. Ask for less, or raise GroupOptions.proposeTimeout.",
           context.options().id());
     }
+    fail(read -> read.deadlineNanos - now <= 0 && !(read.isOfLibrary && read.equals(running)), why);
     synchronized (this) {
-      return !waiting.isEmpty() || isAwaited(running);
+      return !waiting.isEmpty() || (isAwaited(running) && !isOverdue);
     }
+  }
+
+  private synchronized boolean becomesOverdue(long now) {
+    if (isOverdue || running == null || running.hasRun || running.deadlineNanos - now > 0) {
+      return false;
+    }
+    isOverdue = true;
+    return true;
+  }
+
+  /** Whether a query still runs after its deadline. */
+  boolean isOverdue() {
+    return isOverdue;
   }
 
   /** Fails all reads, because the machines have stopped. */
   void failAll(Supplier<NodeException> why) {
-    var unused = fail(read -> true, why);
+    fail(read -> true, why);
   }
 
   private static boolean isAwaited(@Nullable PendingRead read) {
     return read != null && !read.hasRun && read.failure == null;
   }
 
-  /** Returns whether the running read is among the failed ones. */
-  private boolean fail(Predicate<PendingRead> which, Supplier<NodeException> why) {
+  /** Fails some reads. The condition runs under the lock. */
+  private void fail(Predicate<PendingRead> which, Supplier<NodeException> why) {
     List<Job> dropped = new ArrayList<>(0);
     PendingRead late;
     synchronized (this) {
@@ -133,6 +155,5 @@ final class CapturedReads {
       machines.execute(job::release);
     }
     answers.answer(dropped.stream().map(Job::read).toList(), true);
-    return late != null;
   }
 }

@@ -458,6 +458,11 @@ public final class GroupReads {
     return since == NOT_RUNNING ? 0 : clock.nanos() - since;
   }
 
+  /** Whether a query from a captured state still runs after its deadline. */
+  boolean hasOverdueQuery() {
+    return captured.isOverdue();
+  }
+
   /** Returns the number of reads that count towards the bound. */
   public int pending() {
     return places.taken();

@@ -101,6 +101,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return status.hangs();
   }
 
+  /** Whether a query from a captured state still runs after its deadline. */
+  public boolean hasOverdueQuery() {
+    return parts.reads().hasOverdueQuery();
+  }
+
   @Override
   public Membership membership() {
     return view().membership();

@@ -44,6 +44,11 @@ public final class ReplicaCheck {
       "the data directory contains the group, but it is not open on this node. Add it to"
           + " NodeOptions.groups, or call createGroup";
 
+  private static final String OVERDUE_QUERY =
+      "a query from a snapshot still runs after GroupOptions.proposeTimeout, and further ones wait"
+          + " behind it. Ask for less, or raise that timeout. If the query never ends, restart the"
+          + " node";
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final int self;
@@ -114,6 +119,7 @@ public final class ReplicaCheck {
       add(found, warning(group, node), id);
     }
     add(found, lastFullMember(group, clock.nanos()), id);
+    add(found, group.hasOverdueQuery() ? OVERDUE_QUERY : null, id);
     for (Links.Link link : links.get().cut()) {
       if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
         add(

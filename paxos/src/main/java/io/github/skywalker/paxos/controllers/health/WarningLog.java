@@ -43,7 +43,7 @@ public final class WarningLog {
     logged.retainAll(present);
     for (Health.Problem warning : present) {
       if (before.contains(warning) && logged.add(warning)) {
-        log.warn("A replica is missing or cut off in {}.", warning);
+        log.warn("There is a lasting problem in {}.", warning);
       }
     }
     before = present;

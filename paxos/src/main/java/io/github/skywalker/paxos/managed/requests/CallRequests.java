@@ -53,7 +53,7 @@ final class CallRequests {
     this.creations =
         new ClientCreations(resources.options().managed().orElseThrow(), view, newGroups);
     this.results = resources.storage().results();
-    this.turns = new QueryTurns(results, resources.options().maxResultBytes());
+    this.turns = new QueryTurns(results, resources.options().maxResultBytes(), attempts);
   }
 
   void query(Requester from, GroupRequest request, CatalogGroup row, Group group) {
@@ -70,12 +70,7 @@ final class CallRequests {
     try {
       byte[] question = request.getValue().toByteArray();
       answer =
-          turns.ask(
-              from,
-              request.getSession(),
-              group,
-              consistency,
-              group.reads().question(machine, question));
+          turns.ask(from, request, group, consistency, group.reads().question(machine, question));
     } catch (NodeException absent) {
       answer = CompletableFuture.failedFuture(absent);
     }

@@ -72,7 +72,7 @@ public final class FeedRequests implements WatchedGroups {
     if (call.hasQuery()) {
       return turns.ask(
           from,
-          request.getSession(),
+          request,
           group,
           ReadConsistency.valueOf(call.getQuery().getConsistency()),
           GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));

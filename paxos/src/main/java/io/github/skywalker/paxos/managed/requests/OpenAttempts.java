@@ -2,7 +2,9 @@ package io.github.skywalker.paxos.managed.requests;
 
 import io.github.skywalker.proto.GroupReply;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Counts the requests that this node is working on, by the random ids of their attempts. Rule E14.
@@ -11,6 +13,23 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OpenAttempts {
   private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
+
+  /** The attempts whose queries run on captured states. */
+  private final Set<Long> computing = ConcurrentHashMap.newKeySet();
+
+  /** Computes the answer to an attempt from a captured state. */
+  byte[] compute(long attempt, Supplier<byte[]> answer) {
+    computing.add(attempt);
+    try {
+      return answer.get();
+    } finally {
+      computing.remove(attempt);
+    }
+  }
+
+  boolean isComputing(long attempt) {
+    return computing.contains(attempt);
+  }
 
   void begun(long attempt, int singleRequests) {
     count(attempt, singleRequests);

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Reading;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
@@ -47,7 +48,10 @@ final class QueryTurns {
   /** Changed only with the lock of this object. */
   private final Map<Object, Account> accounts = new ConcurrentHashMap<>();
 
-  QueryTurns(SpillStore store, long maxResultBytes) {
+  private final OpenAttempts attempts;
+
+  QueryTurns(SpillStore store, long maxResultBytes, OpenAttempts attempts) {
+    this.attempts = attempts;
     this.store = store;
     this.maxBytes = maxResultBytes / SHARE;
   }
@@ -55,44 +59,56 @@ final class QueryTurns {
   /**
    * Runs a query between two executions.
    *
-   * @param id is equal in all repetitions of the query; 0 if it has none
    * @return the answer: a small array, or {@link HeldBytes} that the caller must release
    */
   CompletableFuture<Object> ask(
       Requester from,
-      long id,
+      GroupRequest request,
       Group group,
       ReadConsistency consistency,
       Supplier<Reading<byte[]>> query) {
-    Turn turn = new Turn(from.isClient() ? from.owner() : from, id, group, consistency, query);
+    Turn turn = new Turn(from, request, group, consistency, query);
     turn.run();
     return turn.answer;
   }
 
   /** One query. Each run begins a new read, so the answer is at least as recent as required. */
   private final class Turn implements Runnable {
+    final Requester from;
     final Object sender;
+
+    /** Equal in all repetitions of the query; 0 if it has none. */
     final long id;
+
+    final long attempt;
     final Group group;
     final ReadConsistency consistency;
     final Supplier<Reading<byte[]>> query;
     final CompletableFuture<Object> answer = new CompletableFuture<>();
 
     Turn(
-        Object sender,
-        long id,
+        Requester from,
+        GroupRequest request,
         Group group,
         ReadConsistency consistency,
         Supplier<Reading<byte[]>> query) {
-      this.sender = sender;
-      this.id = id;
+      this.from = from;
+      this.sender = from.isClient() ? from.owner() : from;
+      this.id = request.getSession();
+      this.attempt = request.getAttempt();
       this.group = group;
       this.consistency = consistency;
       this.query = query;
     }
 
-    private Object answerUnlessWaiting(Supplier<byte[]> machine) {
-      return mustWait(this) ? NOT_ASKED : hold(this, machine.get());
+    private Reading<Object> read() {
+      Reading<byte[]> reading = query.get();
+      boolean isCaptured = reading.release() != null;
+      return reading.then(
+          machine ->
+              from.isGone() || mustWait(this)
+                  ? NOT_ASKED
+                  : hold(this, isCaptured ? attempts.compute(attempt, machine) : machine.get()));
     }
 
     @Override
@@ -100,13 +116,16 @@ final class QueryTurns {
       var unused =
           group
               .reads()
-              .libraryAsk(consistency, () -> query.get().then(this::answerUnlessWaiting))
+              .libraryAsk(consistency, this::read)
               .whenComplete(
                   (result, failure) -> {
                     if (failure != null) {
                       answer.completeExceptionally(failure);
                     } else if (!NOT_ASKED.equals(result)) {
                       answer.complete(result);
+                    } else if (from.isGone()) {
+                      answer.completeExceptionally(
+                          new NodeException(Status.UNAVAILABLE, "the client has closed"));
                     } else if (!waits(this)) {
                       run();
                     }

@@ -215,6 +215,9 @@ public final class RequestServer {
 
   /** Tells a sender whether it should keep waiting for this node. Rule E14. */
   private GroupReply answerProbe(Requester from, GroupRequest probe) {
+    if (attempts.isComputing(probe.getAttempt())) { // The answer no longer needs a majority.
+      return Replies.to(probe, GroupReply.Kind.WORKING).setIsComputing(true).build();
+    }
     CatalogGroup row = targets.find(from, probe);
     Group group = row == null ? null : view.local(row.getId());
     boolean works =

@@ -35,8 +35,7 @@ final class WarningLogTest {
         pass(10);
       }
       assertEquals(
-          Collections.nCopies(2, "A replica is missing or cut off in group 7: not open."),
-          log.texts());
+          Collections.nCopies(2, "There is a lasting problem in group 7: not open."), log.texts());
     }
   }
 }

@@ -184,6 +184,11 @@ public final class SimClientTransport implements ClientTransport {
     }
 
     @Override
+    public boolean isGone() {
+      return isClosed;
+    }
+
+    @Override
     public void reply(GroupReply reply) {
       if (losesNextResult && reply.getKind() == GroupReply.Kind.DONE) {
         losesNextResult = false;
