@@ -163,8 +163,10 @@ final class HeldProposals {
   /** Groups must serve without the catalog, so an old id counts after half of the timeout. */
   private int idOf(GroupKey name) {
     ArrayDeque<Held> queue = queues.get(name);
-    Proposal first = queue == null ? null : queue.element().proposal;
-    return first != null && clock.nanos() - first.admittedAt >= first.timeoutNanos / 2
+    Held first = queue == null ? null : queue.element();
+    return first != null
+            && (first.number <= caughtUpFor
+                || clock.nanos() - first.proposal.admittedAt >= first.proposal.timeoutNanos / 2)
         ? groups.lastIdOf(name.name())
         : groups.idOf(name.name());
   }

@@ -238,6 +238,7 @@ final class ManagementLoop {
     if (catalog.applier().appliedUpTo() >= replayUpTo) {
       long now = clock.nanos();
       loading.loaded();
+      routers.checkCopy(row);
       connect();
       preferences.check(machine.changes(), catalog.view().newestKnown(), now);
       boolean isRegistered = registration.check(drain.departure(), now);

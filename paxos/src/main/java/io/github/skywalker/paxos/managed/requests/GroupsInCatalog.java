@@ -25,6 +25,12 @@ final class GroupsInCatalog implements KnownGroups {
   private volatile boolean trustsNames;
 
   /**
+   * Whether this node hears no master of the catalog, or has not reached it since. A deletion does
+   * not wait for such a node, so only a group with a master surely still has its name.
+   */
+  private volatile boolean isCutOff;
+
+  /**
    * Creates the groups of a node that starts.
    *
    * @param catchUpTime limits a wait for the catalog, since groups must serve without it. Rule G10.
@@ -37,8 +43,20 @@ final class GroupsInCatalog implements KnownGroups {
   @Override
   public int idOf(String name) {
     boolean isTrusted = trustsNames; // Read first, since it says nothing about an earlier row.
-    int id = lastIdOf(name);
-    return id != NO_ID && (isTrusted || view.local(id) != null) ? id : NO_ID;
+    boolean needsMaster = isCutOff;
+    CatalogGroup row = view.catalog().group(name);
+    if (row == null || (needsMaster && view.leader(row) == 0)) {
+      return NO_ID;
+    }
+    return isTrusted || view.local(row.getId()) != null ? row.getId() : NO_ID;
+  }
+
+  /** Notes whether the copy follows the master of the catalog. Thread: management loop. */
+  void check(CatalogGroup catalog) {
+    int master = view.leader(catalog);
+    isCutOff =
+        master == 0
+            || (isCutOff && view.catalogUpTo() < view.replica(master, Catalog.GROUP).chosenUpTo());
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.util.Clock;
@@ -66,6 +67,7 @@ public final class NodeRouters {
   /** Has its own bounds, and runs no code of the application. */
   private final RequestRouter<Integer> catalog;
 
+  private final GroupsInCatalog groups;
   private final NodeSender sender;
   private final Watches<Integer> watches;
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
@@ -108,12 +110,8 @@ public final class NodeRouters {
             CATALOG_LIMITS,
             ~seed);
     ofCatalog.all.add(catalog);
-    this.sender =
-        new NodeSender(
-            new GroupsInCatalog(view, options.lease().multipliedBy(2)),
-            this::usersOf,
-            shardOf(0).loop,
-            clock);
+    this.groups = new GroupsInCatalog(view, options.lease().multipliedBy(2));
+    this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
   }
 
@@ -128,6 +126,11 @@ public final class NodeRouters {
   /** Returns the sender of the application's requests. */
   public NodeSender sender() {
     return sender;
+  }
+
+  /** See {@link GroupsInCatalog#check}. */
+  public void checkCopy(CatalogGroup catalog) {
+    groups.check(catalog);
   }
 
   /** Returns the router of the commands to the catalog. */
