@@ -182,8 +182,7 @@ public final class ManagedOptions {
    * no move of that group for the same time, so the group goes to another node if there is one.
    * Each timeout of a group doubles the time for its next move.
    *
-   * <p>Default: 30 minutes. It should be longer than a node needs to verify and load the largest
-   * checkpoint.
+   * <p>Default: 30 minutes. The target has ten times as long to verify and load a checkpoint.
    */
   public Duration moveTimeout() {
     return values.moveTimeout;

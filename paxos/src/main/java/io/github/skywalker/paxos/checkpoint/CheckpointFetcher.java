@@ -365,6 +365,7 @@ public final class CheckpointFetcher {
 
   private void seal(StagedCheckpoint complete) {
     isSealing = true;
+    Runnable ended = ofNode.beginLoad(group.id());
     sealing.execute(
         () -> {
           try {
@@ -380,6 +381,8 @@ public final class CheckpointFetcher {
                     fail(failed);
                   }
                 });
+          } finally {
+            ended.run();
           }
         });
   }

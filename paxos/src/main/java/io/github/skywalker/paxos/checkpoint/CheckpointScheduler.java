@@ -594,40 +594,13 @@ public final class CheckpointScheduler {
     consider();
   }
 
-  /**
-   * Makes the machines load a checkpoint that has replaced the executed state.
-   *
-   * @param time the time of the group at that instance
-   * @param trusted whether the state of the machines is intact, so that those that already hold the
-   *     instance need not load it
-   */
-  public void load(long instance, long time, boolean trusted) {
+  /** Counts from a checkpoint that the machines are about to load. */
+  void loading(long instance) {
     loaded = instance;
     awaitsHint = null;
     countsFrom = instance;
     bytes = 0;
     space.forgetOwed();
-    inUse.hold(instance);
-    applier.restore(
-        instance,
-        time,
-        NoMachine.isIn(options)
-            ? new EmptyCheckpoint()
-            : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
-        trusted);
-    applier.inOrder(() -> inUse.release(instance));
-  }
-
-  /** Records on disk that another node holds a different value than this node has executed. */
-  public void noteDispute(long instance) {
-    background.execute(
-        () -> {
-          try {
-            kept.markers().noteDispute(instance);
-          } catch (IOException failed) {
-            log.warn("Group {}: the disputed instance cannot be recorded.", options.id(), failed);
-          }
-        });
   }
 
   /** Returns the instance of the newest checkpoint; 0 if there is none. Thread: any. */

@@ -1,8 +1,11 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.GroupReport;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,7 @@ public final class FetchProgress {
   private static final long REFUSAL_NANOS = 10_000_000_000L;
 
   private final Map<Integer, Long> mebibytes = new ConcurrentSkipListMap<>();
+  private final Multiset<Integer> loads = ConcurrentHashMultiset.create();
   private final AtomicLong arrivingBytes = new AtomicLong();
   private volatile @Nullable Long refusedAt;
 
@@ -32,6 +36,17 @@ public final class FetchProgress {
     } else {
       mebibytes.put(group, done);
     }
+  }
+
+  /** Notes that a group verifies or loads a checkpoint, until the returned task has run. */
+  Runnable beginLoad(int group) {
+    loads.add(group);
+    return () -> loads.remove(group);
+  }
+
+  /** Returns a view of the groups that verify or load a received checkpoint. */
+  public Set<Integer> loading() {
+    return Collections.unmodifiableSet(loads.elementSet());
   }
 
   /** Returns the size that all transfers will still write. */

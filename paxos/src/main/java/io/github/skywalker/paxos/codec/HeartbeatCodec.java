@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -143,9 +144,13 @@ public final class HeartbeatCodec {
   }
 
   /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
-  public static Envelope withFetched(Envelope encoded, Map<Integer, Long> mebibytes) {
+  public static Envelope withFetched(
+      Envelope encoded, Map<Integer, Long> mebibytes, Set<Integer> loading) {
     return encoded.toBuilder()
-        .setHeartbeat(encoded.getHeartbeat().toBuilder().putAllFetchedMebibytes(mebibytes))
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .putAllFetchedMebibytes(mebibytes)
+                .addAllLoading(loading))
         .build();
   }
 

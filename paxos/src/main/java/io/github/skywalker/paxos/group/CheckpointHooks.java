@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
@@ -57,7 +58,7 @@ record CheckpointHooks(
             this::deletableUpTo,
             this::cleaned,
             logFailed);
-    return new GroupCheckpointing(
+    CheckpointScheduler scheduler =
         new CheckpointScheduler(
             context,
             kept,
@@ -68,7 +69,11 @@ record CheckpointHooks(
             inUse,
             this,
             life::view,
-            resources.world().seed()),
+            resources.world().seed());
+    return new GroupCheckpointing(
+        scheduler,
+        new CheckpointLoader(
+            context, kept, applier, newMachines, inUse, scheduler, transport.progress()),
         cleaner,
         transport.sender(
             kept,

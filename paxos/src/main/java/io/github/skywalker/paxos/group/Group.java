@@ -9,7 +9,6 @@ import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
-import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
@@ -186,17 +185,16 @@ public final class Group {
             this::step);
     this.watch = new ApplicationWatch(parts, copies, transfers);
     this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, copies, watch);
-    CheckpointScheduler checkpoints = parts.checkpoints();
     replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);
     this.shutdown = new GroupShutdown(parts, groupLoop, changes, results, lane, machines);
     this.rebuild =
-        kept == null || checkpoints == null
+        kept == null || checkpointing == null
             ? null
             : new RebuildSteps(
-                context, services, life, groupLoop, outcomes, shutdown, kept, checkpoints);
+                context, services, life, groupLoop, outcomes, shutdown, kept, checkpointing);
     this.effects =
         new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, announce);
   }

@@ -13,7 +13,9 @@ import io.github.skywalker.machine.Callers;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -53,6 +55,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private final NodeObserver observer;
   private final GroupChanges changes;
   private final @Nullable CheckpointScheduler checkpoints;
+  private final @Nullable CheckpointLoader loader;
 
   private final MasterNotices masterNotices;
 
@@ -81,6 +84,8 @@ final class OutcomeHandler implements Outcome.Handler {
     this.observer = context.observer();
     this.changes = parts.services().changes();
     this.checkpoints = parts.checkpoints();
+    GroupCheckpointing checkpointing = parts.checkpointing();
+    this.loader = checkpointing == null ? null : checkpointing.loading();
     this.masterListeners = ofApplication(options.masterListeners());
     this.masterNotices =
         new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
@@ -144,7 +149,7 @@ final class OutcomeHandler implements Outcome.Handler {
     passedUpTo = outcome.instance();
     parts.life().step(new LifeEvent.Installed(outcome.instance()));
     Objects.requireNonNull(
-            checkpoints, "A checkpoint was installed in a group that is kept in memory only")
+            loader, "A checkpoint was installed in a group that is kept in memory only")
         .load(outcome.instance(), outcome.time(), machinesTrusted);
     parts.announce().run();
   }
@@ -281,8 +286,8 @@ final class OutcomeHandler implements Outcome.Handler {
         node,
         node);
     parts.announce().run(); // Tells the peers that this node does not vote.
-    if (checkpoints != null) {
-      checkpoints.noteDispute(outcome.instance());
+    if (loader != null) {
+      loader.noteDispute(outcome.instance());
     }
   }
 

@@ -6,7 +6,9 @@ import io.github.skywalker.machine.Applier.MachineSet;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
@@ -49,6 +51,7 @@ final class RebuildSteps {
   private final GroupShutdown shutdown;
   private final GroupCheckpoints kept;
   private final CheckpointScheduler checkpoints;
+  private final CheckpointLoader loader;
 
   /** The loop for calls of machines that may block. */
   private final Executor opening;
@@ -64,7 +67,7 @@ final class RebuildSteps {
       OutcomeHandler outcomes,
       GroupShutdown shutdown,
       GroupCheckpoints kept,
-      CheckpointScheduler checkpoints) {
+      GroupCheckpointing checkpointing) {
     this.context = context;
     this.options = context.options();
     this.group = options.id();
@@ -75,7 +78,8 @@ final class RebuildSteps {
     this.applier = outcomes.applier();
     this.shutdown = shutdown;
     this.kept = kept;
-    this.checkpoints = checkpoints;
+    this.checkpoints = checkpointing.checkpoints();
+    this.loader = checkpointing.loading();
     this.opening = task -> services.resources().loops().ofOpening(group).execute(task);
   }
 
@@ -280,7 +284,7 @@ final class RebuildSteps {
     applier.restart(machines, () -> life.awaits(task.ticket));
     applier.inOrder(() -> task.done.complete(null));
     if (image != null) {
-      checkpoints.load(image.instance(), state.time(), isTrusted);
+      loader.load(image.instance(), state.time(), isTrusted);
     }
     Runnable stopped = () -> {}; // The life learns of the cause in another way.
     applier.inOrder(() -> applier.whenApplied(upTo, () -> life.post(done), stopped));

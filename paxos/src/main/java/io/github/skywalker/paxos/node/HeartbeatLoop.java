@@ -5,6 +5,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.cluster.PeerDirectory;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -66,7 +67,7 @@ final class HeartbeatLoop {
   private final LogStore log;
   private final Runnable onBeat;
   private final BooleanSupplier cannotOpen;
-  private final Map<Integer, Long> fetched;
+  private final FetchProgress fetched;
   private final VersionRaiser raiser;
   private final IdleHints hints = new IdleHints();
   private final TieBreaker tieBreaker;
@@ -97,7 +98,7 @@ final class HeartbeatLoop {
    * @param groups a view of the groups that are open on the node
    * @param onBeat runs after each heartbeat
    * @param cannotOpen whether this node has failed to open some of its managed groups
-   * @param fetched a view of the mebibytes that groups have fetched of checkpoints, to be reported
+   * @param fetched the progress of the checkpoint transfers that is to be reported
    */
   HeartbeatLoop(
       NodeResources resources,
@@ -105,7 +106,7 @@ final class HeartbeatLoop {
       Map<Integer, Group> groups,
       Runnable onBeat,
       BooleanSupplier cannotOpen,
-      Map<Integer, Long> fetched,
+      FetchProgress fetched,
       TieBreaker tieBreaker,
       PeerEvents events) {
     this.events = events;
@@ -237,8 +238,8 @@ final class HeartbeatLoop {
     if (stopped) {
       encoded = HeartbeatCodec.asLast(encoded);
     }
-    if (!fetched.isEmpty()) {
-      encoded = HeartbeatCodec.withFetched(encoded, fetched);
+    if (!fetched.mebibytes().isEmpty() || !fetched.loading().isEmpty()) {
+      encoded = HeartbeatCodec.withFetched(encoded, fetched.mebibytes(), fetched.loading());
     }
     if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
       encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
@@ -369,7 +370,8 @@ final class HeartbeatLoop {
     if (encoded.getIsLast()) {
       peerGroups.setClosed(from, fromBoot);
     }
-    peerGroups.setFetched(from, fromBoot, encoded.getFetchedMebibytesMap());
+    peerGroups.setFetched(
+        from, fromBoot, encoded.getFetchedMebibytesMap(), encoded.getLoadingList());
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;

@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
@@ -104,10 +105,10 @@ public final class NodeGroups {
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
     this.fileCheck = new ImmutableFileCheck(resources, open.values());
-    Map<Integer, Long> fetched =
+    FetchProgress fetched =
         options.managed().isPresent()
-            ? services.peers().checkpoints().progress().mebibytes()
-            : Map.of();
+            ? services.peers().checkpoints().progress()
+            : new FetchProgress();
     this.heartbeatLoop =
         new HeartbeatLoop(
             resources,

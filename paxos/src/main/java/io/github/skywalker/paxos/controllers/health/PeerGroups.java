@@ -97,6 +97,9 @@ public final class PeerGroups {
     /** The mebibytes that the peer has fetched of checkpoints, by group. */
     volatile Map<Integer, Long> fetched = Map.of();
 
+    /** The groups in which the peer verifies or loads a received checkpoint. */
+    volatile List<Integer> loading = List.of();
+
     Peer(int boot) {
       this.boot = boot;
     }
@@ -202,12 +205,19 @@ public final class PeerGroups {
     return peer != null && peer.hasClosed;
   }
 
-  /** Notes the mebibytes that a peer has fetched of checkpoints, by group. */
-  public void setFetched(int node, int boot, Map<Integer, Long> mebibytes) {
+  /** Notes the mebibytes that a peer has fetched of checkpoints, by group, and its loads. */
+  public void setFetched(int node, int boot, Map<Integer, Long> mebibytes, List<Integer> loading) {
     Peer peer = peers.get(node);
     if (peer != null && peer.boot == boot) {
       peer.fetched = mebibytes;
+      peer.loading = loading;
     }
+  }
+
+  /** Whether a peer reports that it verifies or loads a received checkpoint of a group. */
+  public boolean isLoading(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.loading.contains(group);
   }
 
   /** Returns the mebibytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */

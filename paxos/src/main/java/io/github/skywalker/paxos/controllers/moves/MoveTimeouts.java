@@ -27,6 +27,9 @@ final class MoveTimeouts implements Setbacks {
   /** Keeps all deadlines within the range in which times of the clock can be compared. */
   private static final long MAX_NANOS = Duration.ofDays(3_650).toNanos();
 
+  /** A load that takes this many timeouts counts as hanging. */
+  private static final int LOAD_TIMEOUTS = 10;
+
   private static final Logger log = LoggerFactory.getLogger(MoveTimeouts.class);
 
   /** The best positions of one move. A target that repeats its work makes no progress. */
@@ -35,15 +38,23 @@ final class MoveTimeouts implements Setbacks {
     long learnedUpTo;
     long lag = Long.MAX_VALUE;
 
+    /** When the target first verified or loaded a checkpoint; null if it has not. */
+    @Nullable Long loadedSince;
+
     /** Takes a position, and returns whether it is progress. */
-    boolean advance(MovePosition position) {
+    boolean advance(MovePosition position, long now, long allowedNanos) {
+      if (position.isLoading() && loadedSince == null) {
+        loadedSince = now;
+      }
+      boolean mayLoad =
+          loadedSince != null && (now - loadedSince) / (LOAD_TIMEOUTS - 1) < allowedNanos;
       long behind = Math.max(0, position.chosenUpTo() - position.learnedUpTo());
       boolean hasFetched = position.fetchedMebibytes() > fetchedMebibytes;
       boolean hasGained = position.learnedUpTo() > learnedUpTo && behind < lag;
       fetchedMebibytes = Math.max(fetchedMebibytes, position.fetchedMebibytes());
       learnedUpTo = Math.max(learnedUpTo, position.learnedUpTo());
       lag = hasGained ? behind : lag;
-      return hasFetched || hasGained;
+      return hasFetched || hasGained || (position.isLoading() && mayLoad);
     }
   }
 
@@ -88,7 +99,7 @@ final class MoveTimeouts implements Setbacks {
               && group.getMove().getTo() != 0
               && Objects.equals(group.getMove(), attempts.move)
               && !attempts.isOverdue
-              && attempts.progress.advance(positions.apply(group))) {
+              && attempts.progress.advance(positions.apply(group), now, allowedNanos(attempts))) {
             attempts.deadline = now + allowedNanos(attempts);
           }
         });

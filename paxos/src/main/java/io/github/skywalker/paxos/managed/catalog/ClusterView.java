@@ -201,15 +201,15 @@ public final class ClusterView {
       chosen = Math.max(chosen, replica(member, row.getId()).chosenUpTo());
     }
     long learned = replica(target, row.getId()).chosenUpTo();
-    return new MovePosition(fetchedMebibytes(target, row.getId()), learned, chosen);
-  }
-
-  private long fetchedMebibytes(int node, int group) {
-    Group own = node == self ? local(group) : null;
-    GroupCheckpointing checkpointing = own == null ? null : own.checkpointing();
-    return checkpointing == null
-        ? peers.fetchedMebibytes(node, group)
-        : FetchProgress.mebibytesOf(checkpointing.fetching().progress());
+    Group own = target == self ? local(row.getId()) : null;
+    GroupCheckpointing parts = own == null ? null : own.checkpointing();
+    if (parts != null) {
+      long fetched = FetchProgress.mebibytesOf(parts.fetching().progress());
+      return new MovePosition(fetched, parts.loading().isBusy(), learned, chosen);
+    }
+    boolean isLoading = isUp(target) && peers.isLoading(target, row.getId());
+    return new MovePosition(
+        peers.fetchedMebibytes(target, row.getId()), isLoading, learned, chosen);
   }
 
   /** Whether a node has opened a replica of a group, as far as it has reported. */

@@ -4,7 +4,9 @@ package io.github.skywalker.paxos.managed.catalog;
  * How far the target of a move has come.
  *
  * @param fetchedMebibytes the part of a checkpoint that it has fetched
+ * @param isLoading whether it verifies or loads that checkpoint, which shows no progress
  * @param learnedUpTo the last instance that it knows
  * @param chosenUpTo the last instance that any member knows
  */
-public record MovePosition(long fetchedMebibytes, long learnedUpTo, long chosenUpTo) {}
+public record MovePosition(
+    long fetchedMebibytes, boolean isLoading, long learnedUpTo, long chosenUpTo) {}

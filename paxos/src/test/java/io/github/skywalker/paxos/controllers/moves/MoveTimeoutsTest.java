@@ -35,27 +35,40 @@ final class MoveTimeoutsTest {
 
   @Test
   void aTargetThatDoesNothingHasItsTime() {
-    assertEquals(TIMEOUT, overdueAt(now -> new MovePosition(0, 0, 500)));
+    assertEquals(TIMEOUT, overdueAt(now -> new MovePosition(0, false, 0, 500)));
   }
 
   @Test
   void aTransferExtendsTheTimeUntilItStalls() {
-    assertEquals(50 + TIMEOUT, overdueAt(now -> new MovePosition(Math.min(now, 50), 0, 500)));
+    assertEquals(
+        50 + TIMEOUT, overdueAt(now -> new MovePosition(Math.min(now, 50), false, 0, 500)));
   }
 
   @Test
   void aTransferThatBeginsAgainAndAgainIsNoProgress() {
-    assertEquals(4 + TIMEOUT, overdueAt(now -> new MovePosition(now % 5, 0, 500)));
+    assertEquals(4 + TIMEOUT, overdueAt(now -> new MovePosition(now % 5, false, 0, 500)));
   }
 
   @Test
   void learningExtendsTheTimeOnlyUntilTheTargetHasCaughtUp() {
     assertEquals(
-        50 + TIMEOUT, overdueAt(now -> new MovePosition(0, Math.min(2 * now, 50 + now), 50 + now)));
+        50 + TIMEOUT,
+        overdueAt(now -> new MovePosition(0, false, Math.min(2 * now, 50 + now), 50 + now)));
   }
 
   @Test
   void aTargetThatFallsFurtherBehindMakesNoProgress() {
-    assertEquals(1 + TIMEOUT, overdueAt(now -> new MovePosition(0, now, 50 + 2 * now)));
+    assertEquals(1 + TIMEOUT, overdueAt(now -> new MovePosition(0, false, now, 50 + 2 * now)));
+  }
+
+  @Test
+  void aLoadExtendsTheTimeUntilItEnds() {
+    long end = 3 * TIMEOUT;
+    assertEquals(end + TIMEOUT, overdueAt(now -> new MovePosition(0, now <= end, 0, 500)));
+  }
+
+  @Test
+  void aLoadThatHangsHasTenTimesTheTime() {
+    assertEquals(10 * TIMEOUT, overdueAt(now -> new MovePosition(0, true, 0, 500)));
   }
 }
