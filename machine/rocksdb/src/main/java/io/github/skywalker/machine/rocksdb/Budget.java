@@ -57,6 +57,7 @@ final class Budget {
 
   private static final int MAX_FILES_PER_DATABASE = 1024;
   private static final int COMMIT_CHECK_MILLIS = 1000;
+  private static final int COUNT_MILLIS = 1000;
   private static final long MAX_DEFERRED_BYTES = 16 << 20;
   private static final int MAX_WRITERS = 16;
   private static final int IDLE_THREAD_SECONDS = 2;
@@ -104,7 +105,7 @@ final class Budget {
   final CommitBudget commits;
   final BackgroundRate background;
 
-  /** Each of its two tasks has a thread, because a commit can wait for the check of the space. */
+  /** It has two threads, because a commit can wait for the check of the space. */
   private final ScheduledExecutorService timer =
       Executors.newScheduledThreadPool(2, daemons("rocksdb-timer-%d"));
 
@@ -134,8 +135,7 @@ final class Budget {
     this.threads = threads;
     this.openFiles = openFiles;
     this.places =
-        new OpenDatabases(
-            (int) Math.min(openFiles / MIN_FILES_PER_DATABASE, memoryBytes / BYTES_PER_DATABASE));
+        new OpenDatabases(Ints.saturatedCast(memoryBytes / BYTES_PER_DATABASE), openFiles);
     this.cache = new LRUCache(memoryBytes, 2, false, 0.5);
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
@@ -144,6 +144,7 @@ final class Budget {
     this.commits = new CommitBudget(Math.min(MAX_DEFERRED_BYTES, memoryBytes / 8));
     repeat("check the free space", CompactionPlan.CHECK_MILLIS, this::checkSpace);
     repeat("commit old changes", COMMIT_CHECK_MILLIS, commits::commitOld);
+    repeat("count the tables", COUNT_MILLIS, places::countTables);
   }
 
   /** Runs a task periodically until the engine closes. Logs the first of consecutive failures. */

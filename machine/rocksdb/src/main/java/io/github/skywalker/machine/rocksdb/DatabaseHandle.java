@@ -99,6 +99,7 @@ final class DatabaseHandle {
       storedInstance = found;
       db = opened;
       isBlank = false;
+      places.countTables(this);
       if (isStopping) {
         opened.writer.beginStop();
       }
@@ -131,6 +132,7 @@ final class DatabaseHandle {
         throw new IOException("it is closed");
       }
       open = open != null ? open : open(files::load, true);
+      places.makeRoom(this);
       users++;
       usedAt = System.nanoTime();
       return open;

@@ -114,10 +114,10 @@ public final class RocksEngine implements AutoCloseable {
 
     /**
      * Sets the number of files that all databases keep open. The open databases get equal shares of
-     * 20 to 1,024 files, and at least 256 KiB of {@link #memoryBytes} each. If a further one is
-     * needed, the one that has been idle longest is closed until its next use. At least 20.
-     * Default: half of the limit of the process, which leaves the other half to the log and the
-     * sockets; 4,096 if that limit is unknown.
+     * at most 1,024 files. Each needs 256 KiB of {@link #memoryBytes}, 7 files, and one more for
+     * each of its first 10 tables. If these do not suffice, the one that has been idle longest is
+     * closed until its next use. At least 20. Default: half of the limit of the process, which
+     * leaves the other half to the log and the sockets; 4,096 if that limit is unknown.
      */
     public Builder openFiles(int count) {
       checkArgument(

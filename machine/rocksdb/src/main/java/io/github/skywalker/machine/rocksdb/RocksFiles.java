@@ -37,6 +37,10 @@ final class RocksFiles {
   final RocksReader reader;
 
   private volatile int fileLimit;
+  private volatile TableCount counted = new TableCount(-1, 0);
+
+  /** The number of tables in the state to which RocksDB has given a version. */
+  private record TableCount(long version, int tables) {}
 
   RocksFiles(Path directory, Budget budget, RocksVersion writtenBy) throws IOException {
     this.writtenBy = writtenBy;
@@ -100,6 +104,25 @@ final class RocksFiles {
     return last <= CompactionPace.NORMAL_TABLES
         ? last
         : guard.forBudget("count its tables", writer.delay::measure, 0);
+  }
+
+  /** Returns the number of tables; 0 if the database is closed. */
+  int tables() {
+    return guard.forBudget("count its tables", this::countTables, 0);
+  }
+
+  private int countTables() throws RocksDBException {
+    long version = db.getLongProperty("rocksdb.current-super-version-number");
+    TableCount last = counted;
+    if (last.version != version) {
+      int tables = 0;
+      for (int level = 0; level <= TopLevels.LAST_LEVEL; level++) {
+        tables += Integer.parseInt(db.getProperty("rocksdb.num-files-at-level" + level));
+      }
+      last = new TableCount(version, tables);
+      counted = last;
+    }
+    return last.tables;
   }
 
   /** Returns the free space of the volume; 0 if it is unknown. */

@@ -17,7 +17,7 @@ import org.rocksdb.RocksDBException;
  * compaction, whose size has no limit. This class divides that work into small steps.
  */
 final class TopLevels {
-  private static final int LAST_LEVEL = 6;
+  static final int LAST_LEVEL = 6;
 
   /**
    * A compaction of some tables into a level.

@@ -34,9 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-time")
 class FewPlacesTest {
-  private static final int PLACES = 3;
+  /** These suffice for at most four databases. */
+  private static final int OPEN_FILES = 30;
+
   private static final List<String> NAMES =
-      IntStream.range(0, 10 * PLACES).mapToObj(number -> "g" + number).toList();
+      IntStream.range(0, 30).mapToObj(number -> "g" + number).toList();
   private static final Codecs<String, String, String> CODECS =
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());
 
@@ -68,8 +70,7 @@ class FewPlacesTest {
   @TempDir Path directory;
 
   private void start(int index) throws IOException {
-    engines[index] =
-        RocksEngine.builder().openFiles(PLACES * Budget.MIN_FILES_PER_DATABASE).build();
+    engines[index] = RocksEngine.builder().openFiles(OPEN_FILES).build();
     Path data = directory.resolve("node" + index);
     RocksGroupType type =
         new RocksGroupType(

@@ -29,6 +29,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,7 @@ class ManyTenantsTest {
   private final AtomicIntegerArray counts = new AtomicIntegerArray(GROUPS);
   private final AtomicInteger begun = new AtomicInteger();
   private final AtomicInteger ended = new AtomicInteger();
+  private final AtomicLong slowestMillis = new AtomicLong();
   private final long startedAt = System.nanoTime();
   private LimitedJvm jvm;
   private Client client;
@@ -141,11 +143,23 @@ class ManyTenantsTest {
   /** Adds one, and notes a failure. */
   private CompletableFuture<String> add(int tenant) {
     begun.incrementAndGet();
+    long begunAt = System.nanoTime();
     return CODECS
         .on(client.group("tenant-" + tenant))
         .propose("")
         .whenComplete(
             (count, failure) -> {
+              long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunAt);
+              slowestMillis.accumulateAndGet(millis, Math::max);
+              if (millis > 3000)
+                System.out.println(
+                    java.time.LocalTime.now()
+                        + " SLOW tenant-"
+                        + tenant
+                        + " "
+                        + millis
+                        + " "
+                        + failure);
               if (failure == null) {
                 counts.incrementAndGet(tenant);
               } else {
@@ -180,11 +194,12 @@ class ManyTenantsTest {
 
   private void progress(String step) {
     System.out.printf(
-        "after %d s: %s; %d writes, %d failed%n",
+        "after %d s: %s; %d writes, %d failed, the slowest in %d ms%n",
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAt),
         step,
         ended.get(),
-        failures.size());
+        failures.size(),
+        slowestMillis.getAndSet(0));
   }
 
   /** Rule G14. */

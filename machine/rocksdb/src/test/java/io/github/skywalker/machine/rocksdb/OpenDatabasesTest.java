@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses more databases than an engine has places. */
 @Tag("real-time")
 class OpenDatabasesTest {
-  private static final int PLACES = 2;
+  /** Two databases with up to three tables fit. */
+  private static final int OPEN_FILES = 20;
+
   private static final byte[] KEY = bytes("key");
 
   private final List<RocksDatabase> databases = new ArrayList<>();
@@ -38,7 +41,11 @@ class OpenDatabasesTest {
 
   @BeforeEach
   void start() throws IOException {
-    engine = RocksEngine.builder().openFiles(PLACES * Budget.MIN_FILES_PER_DATABASE).build();
+    start(OPEN_FILES);
+  }
+
+  private void start(int openFiles) throws IOException {
+    engine = RocksEngine.builder().openFiles(openFiles).build();
     databases.clear();
     for (int number = 0; number < 4; number++) {
       databases.add(engine.open(directory.resolve("db" + number)));
@@ -90,6 +97,18 @@ class OpenDatabasesTest {
 
     assertEquals(List.of(0, 2), open());
     assertEquals(List.of("1 at 11", "3 at 13"), List.of(read(1), read(3)));
+  }
+
+  @Test
+  void aNewTableThatExceedsTheOpenFilesClosesAnIdleDatabase() throws IOException {
+    stop();
+    start(OPEN_FILES + 1);
+    write(2, 1);
+    assertEquals(List.of(0, 1, 2), open());
+
+    databases.get(2).flush();
+    Await.slowly(10, "the idle database to close")
+        .until(() -> read(2).equals("2 at 1") && open().equals(List.of(1, 2)));
   }
 
   @Test
