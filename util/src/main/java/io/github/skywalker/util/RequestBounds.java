@@ -1,9 +1,9 @@
 package io.github.skywalker.util;
 
 /**
- * Bounds the waiting requests of many groups together, in count and bytes. Any group may use the
- * places within the limits. Beyond them lies a reserve of a quarter, for groups that hold few
- * places.
+ * Bounds the waiting requests of many groups together, in count and bytes (Rule Q1). The {@link
+ * Quota} of any group may use the places within the limits. Beyond them can lie a reserve of a
+ * quarter, for groups that hold few places (Rule Q9).
  *
  * <p>Thread: any.
  */
@@ -15,17 +15,31 @@ public final class RequestBounds {
   /** A group may hold the free part of the reserve divided by this number. */
   private static final int SHARE_DIVISOR = 8;
 
+  private final String what;
+  private final boolean hasReserve;
   private final ShardedLimit requests;
   private final ShardedLimit bytes;
 
-  /** Creates bounds of which nothing is taken. */
-  public RequestBounds(int maxRequests, long maxBytes) {
+  /** Creates bounds without a reserve. */
+  public RequestBounds(String what, int maxRequests, long maxBytes) {
+    this(what, maxRequests, maxBytes, false);
+  }
+
+  /**
+   * Creates bounds of which nothing is taken.
+   *
+   * @param what the kind of requests, for refusals
+   * @param maxBytes 0 for requests without bytes
+   */
+  public RequestBounds(String what, int maxRequests, long maxBytes, boolean hasReserve) {
+    this.what = what;
+    this.hasReserve = hasReserve;
     this.requests = new ShardedLimit(maxRequests);
     this.bytes = new ShardedLimit(maxBytes);
   }
 
   /** Takes places within the limits for requests with {@code size} bytes together, or none. */
-  public boolean take(int shard, int count, long size) {
+  boolean take(int shard, int count, long size) {
     if (!requests.take(shard, count)) {
       return false;
     }
@@ -43,7 +57,11 @@ public final class RequestBounds {
    * @param held the requests of the group that wait already
    * @param heldBytes their size
    */
-  public synchronized boolean takeReserve(int count, long size, long held, long heldBytes) {
+  boolean takeReserve(int count, long size, long held, long heldBytes) {
+    return hasReserve && takeFromReserve(count, size, held, heldBytes);
+  }
+
+  private synchronized boolean takeFromReserve(int count, long size, long held, long heldBytes) {
     boolean fits =
         fitsReserve(requests, count, held, held == 0 && count == 1)
             && fitsReserve(bytes, size, heldBytes, held == 0 && count == 1);
@@ -67,18 +85,22 @@ public final class RequestBounds {
   }
 
   /**
-   * Whether a group holds less than its share of the free places, including the reserve.
+   * Whether a group holds less than its share of the free places, including the reserve. Without a
+   * reserve, half of the limits must be free.
    *
    * @param held the requests of the group that wait
    * @param heldBytes their size
    */
-  public boolean isBelowShare(long held, long heldBytes) {
+  boolean isBelowShare(long held, long heldBytes) {
+    if (!hasReserve) {
+      return taken() < requests.limit() / 2 && takenBytes() < bytes.limit() / 2;
+    }
     return held < (withReserve(requests.limit()) - requests.taken()) / SHARE_DIVISOR
         && heldBytes < (withReserve(bytes.limit()) - bytes.taken()) / SHARE_DIVISOR;
   }
 
   /** Frees the places of requests with {@code size} bytes together. */
-  public void giveBack(int shard, int count, long size) {
+  void giveBack(int shard, int count, long size) {
     requests.giveBack(shard, count);
     bytes.giveBack(shard, size);
   }
@@ -93,8 +115,9 @@ public final class RequestBounds {
     return bytes.taken();
   }
 
-  public int maxRequests() {
-    return (int) requests.limit();
+  /** Describes the present use and the bounds. */
+  String refusal() {
+    return Quota.describe(what, taken(), takenBytes(), requests.limit(), bytes.limit());
   }
 
   public long maxBytes() {

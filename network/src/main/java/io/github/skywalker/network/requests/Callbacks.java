@@ -1,86 +1,125 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.util.CallbackFuture;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the results for a shard of groups to the application, in order. Thread: any. */
-final class Callbacks {
+/**
+ * Calls the callbacks of a group, or of a shard of groups, in order. If one does not return when
+ * the node closes, another thread continues with the next one. Thread: any.
+ */
+public final class Callbacks {
 
   private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
   /** Calls that were added together. */
   private static final class Calls {
-    /** A call is removed when it begins, since it may keep a large result alive. */
-    final Runnable[] all;
+    final int count;
+    final IntConsumer call;
+    final long since;
+    final Thread thread = Thread.currentThread();
 
     /** The index of the first call that has not begun. */
     final AtomicInteger next = new AtomicInteger();
 
-    Calls(List<Runnable> all) {
-      this.all = all.toArray(new Runnable[0]);
+    Calls(int count, IntConsumer call, long since) {
+      this.count = count;
+      this.call = call;
+      this.since = since;
     }
   }
 
   private final Executor executor;
-  private final Batcher<Calls> added;
+  private final Clock clock;
+  private final Batcher<List<Runnable>> added;
 
   /** The calls that the executor has taken, and not finished yet. */
   private final Queue<Calls> due = new ThreadSafeQueue<>();
 
   /** Creates the queue for an executor that runs one task at a time. */
-  Callbacks(Executor executor) {
+  public Callbacks(Executor executor, Clock clock) {
     this.executor = executor;
-    this.added =
-        new Batcher<>(
-            executor,
-            all -> {
-              due.addAll(all);
-              callDue();
-            });
+    this.clock = clock;
+    this.added = new Batcher<>(executor, this::callLists);
   }
 
   /** Returns a future that one of these calls will complete. */
-  <T> CompletableFuture<T> newFuture() {
+  public <T> CompletableFuture<T> newFuture() {
     return CallbackFuture.completedBy(executor);
   }
 
+  /** Makes calls later, in one task with all others that wait. */
   void add(List<Runnable> calls) {
-    added.add(new Calls(calls));
+    added.add(calls);
+  }
+
+  private void callLists(List<List<Runnable>> lists) {
+    List<Runnable> all = new ArrayList<>();
+    lists.forEach(all::addAll);
+    lists.clear();
+    // A call is removed when it begins, since it may keep a large result alive.
+    callNow(all.size(), index -> all.set(index, () -> {}).run());
+  }
+
+  /** Makes a call for each index below a count. Thread: that of the executor. */
+  public void callNow(int count, IntConsumer call) {
+    due.add(new Calls(count, call, clock.nanos()));
+    callDue();
   }
 
   /** Makes the calls behind one that blocks, after the executor has got another thread. */
-  void callRest() {
-    if (!due.isEmpty()) {
+  public void callRest() {
+    if (isRunning()) {
       executor.execute(this::callDue);
     }
   }
 
   @NotInlined
   private void callDue() {
-    boolean wasInterrupted = false;
+    Interrupts interrupts = new Interrupts();
     for (Calls calls = due.peek(); calls != null; calls = due.peek()) {
       for (int i = calls.next.getAndIncrement();
-          i < calls.all.length;
+          i < calls.count;
           i = calls.next.getAndIncrement()) {
-        Runnable next = calls.all[i];
-        calls.all[i] = () -> {};
-        call(next);
-        wasInterrupted |= Thread.interrupted(); // It must not interrupt the next callback.
+        try {
+          calls.call.accept(i);
+        } catch (Throwable fault) {
+          failed(fault);
+        }
+        interrupts.clear();
       }
       due.remove(calls);
     }
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt(); // The thread may belong to the application.
-    }
+    interrupts.restore();
+  }
+
+  public boolean isRunning() {
+    return !due.isEmpty();
+  }
+
+  /** Returns for how long the calls that were added together have been running; 0 if none are. */
+  public long blockedNanos() {
+    Calls calls = due.peek();
+    return calls == null ? 0 : Math.max(0, clock.nanos() - calls.since);
+  }
+
+  /** Returns the thread that has begun the running calls; null if none are running. */
+  public @Nullable Thread thread() {
+    Calls calls = due.peek();
+    return calls == null ? null : calls.thread;
   }
 
   /** Calls code of the application, and logs its failure. */
@@ -88,8 +127,12 @@ final class Callbacks {
     try {
       callback.run();
     } catch (Throwable fault) {
-      MemoryAlarm.check(fault);
-      log.error("The callback of a proposal failed.", fault);
+      failed(fault);
     }
+  }
+
+  private static void failed(Throwable fault) {
+    MemoryAlarm.check(fault);
+    log.error("The callback of a proposal failed.", fault);
   }
 }

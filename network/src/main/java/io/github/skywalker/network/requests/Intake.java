@@ -4,6 +4,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RoomWaiters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,7 @@ final class Intake {
     ProposeResult refusal =
         closed != null
             ? ProposeResult.of(Status.INVALID_NODE, closed)
-            : places.take(group, bytes, null, clock.nanos());
+            : places.admitQuery(group, bytes, clock.nanos());
     if (refusal == null) {
       loop.execute(task);
     }
@@ -100,11 +101,11 @@ final class Intake {
 
   /** Frees the place of a query. */
   synchronized void release(GroupKey group, int bytes, boolean hasSucceeded) {
-    places.release(group, 1, bytes, false, hasSucceeded, clock.nanos());
+    places.releaseQuery(group, bytes, hasSucceeded, clock.nanos());
   }
 
   /** See {@link Places#release(List, long)}. */
-  synchronized boolean release(List<Proposal> proposals) {
+  synchronized @Nullable RoomWaiters release(List<Proposal> proposals) {
     return places.release(proposals, clock.nanos());
   }
 
@@ -118,41 +119,21 @@ final class Intake {
   }
 
   /**
-   * Adds a future that {@link #offerRoom} completes. Returns false if the intake is closed.
-   *
-   * @param ifRoom runs on the loop if the group has room now. Otherwise a release follows.
+   * Adds a future that {@code callbacks} completes when the group has room. Returns false if the
+   * intake is closed.
    */
-  synchronized boolean awaitRoom(GroupKey group, CompletableFuture<Void> waiter, Runnable ifRoom) {
+  synchronized boolean awaitRoom(GroupKey group, CompletableFuture<Void> room, Executor callbacks) {
     if (closed != null) {
       return false;
     }
-    places.addWaiter(group, waiter, clock.nanos());
-    if (places.hasRoom(group)) {
-      loop.execute(ifRoom);
+    RoomWaiters waiters =
+        places.waitersOf(
+            group, clock.nanos(), () -> new RoomWaiters(() -> hasRoom(group), callbacks));
+    waiters.add(room);
+    if (places.hasRoom(group)) { // Otherwise a release follows.
+      loop.execute(waiters::offerSoon);
     }
     return true;
-  }
-
-  /**
-   * Completes the present waiters of a group in turn, while their actions leave room. Thread: that
-   * of the callbacks.
-   */
-  void offerRoom(GroupKey group) {
-    for (int left = waitersOf(group); left > 0; left--) {
-      CompletableFuture<Void> next = nextWaiter(group);
-      if (next == null) {
-        return;
-      }
-      next.complete(null);
-    }
-  }
-
-  private synchronized int waitersOf(GroupKey group) {
-    return places.waitersOf(group);
-  }
-
-  private synchronized @Nullable CompletableFuture<Void> nextWaiter(GroupKey group) {
-    return places.nextWaiter(group);
   }
 
   /** Refuses all later requests. */

@@ -3,18 +3,19 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
-import java.util.ArrayDeque;
+import io.github.skywalker.util.RoomWaiters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the requests of a sender that wait for their results: in count and bytes, and for each
- * group by a {@link QueueLimit}. Rules Q9, Q16.
+ * Keeps the {@link Quota}s and the {@link QueueLimit} of each group to which a sender has requests,
+ * and forgets those of the others. Rules Q9, Q16.
  *
  * <p>Any group may use the places within the limits. When these are taken, a reserve is left for
  * the groups that have few requests and are not stalled.
@@ -26,36 +27,14 @@ final class Places {
   /** A group whose requests have waited for this time without a success is stalled. */
   static final long STALL_NANOS = 1_000_000_000;
 
-  private static final class Usage {
-    long requests;
-    long bytes;
-
-    void add(long count, long size) {
-      requests += count;
-      bytes += size;
-    }
-
-    boolean hasRoom(int size, long maxRequests, long maxBytes) {
-      return requests < maxRequests && bytes + size <= maxBytes;
-    }
-
-    @Override
-    public String toString() {
-      return requests + " requests with " + bytes + " bytes";
-    }
-  }
-
-  /** The places of a group that has waiting requests, or has recently executed a proposal. */
-  private static final class Account {
-    final Usage all = new Usage();
-    final Usage proposals = new Usage();
+  /** The state of a group that has waiting requests, or has recently executed a proposal. */
+  private final class Account {
+    final Quota proposals;
+    final Quota queries;
     final QueueLimit queue;
 
-    /** The callers that wait for room. */
-    final ArrayDeque<CompletableFuture<Void>> waiters = new ArrayDeque<>(0);
-
-    /** The bounds of the last proposal. */
-    Limits limits = Limits.NONE;
+    /** Null until a caller has waited for room. */
+    @Nullable RoomWaiters waiters;
 
     /** Whether the {@link #queue} has counted answers, which outlast an empty queue. */
     boolean hasRate;
@@ -63,12 +42,18 @@ final class Places {
     /** The later of the last success and the begin of the wait. */
     long progressAt;
 
-    Account(long now) {
+    Account(GroupKey group, long now) {
+      this.proposals = new Quota(() -> "proposals to " + group, shard, shared);
+      this.queries = new Quota(() -> "queries to " + group, shard, shared);
       this.queue = new QueueLimit(now);
     }
 
+    boolean hasRequests() {
+      return proposals.taken() + queries.taken() > 0;
+    }
+
     boolean isIdle() {
-      return all.requests == 0 && waiters.isEmpty();
+      return !hasRequests() && (waiters == null || waiters.isEmpty());
     }
   }
 
@@ -85,86 +70,55 @@ final class Places {
   @Nullable ProposeResult admit(Proposal proposal, Limits ofGroup) {
     GroupKey group = proposal.admittedFor;
     long now = proposal.admittedAt;
-    Account account = accounts.get(group);
-    long waiting = account == null ? 0 : account.proposals.requests;
+    Account account = accountOf(group, now);
+    int waiting = account.proposals.taken();
+    // The first proposal passes, so that the group can refuse one that is too large for it.
+    account.proposals.setBounds(
+        ofGroup.requests(),
+        waiting == 0 ? Math.max(ofGroup.bytes(), proposal.bytes) : ofGroup.bytes());
     ProposeResult refusal =
-        account == null || account.queue.admits(waiting, proposal.timeoutNanos, now)
-            ? take(group, account, proposal.bytes, ofGroup, now)
+        account.queue.admits(waiting, proposal.timeoutNanos, now)
+            ? take(group, account, account.proposals, proposal.bytes, now)
             : account.queue.refusal(group);
     if (refusal == null) {
-      account = account != null ? account : accountOf(group, now);
-      account.limits = ofGroup;
       account.queue.admitted(waiting, proposal.timeoutNanos, now);
-    } else if (account != null && refusal.status() == Status.OVERLOADED) {
+    } else if (refusal.status() == Status.OVERLOADED) {
       account.queue.refused(now);
     }
     return refusal;
   }
 
-  private Account accountOf(GroupKey group, long now) {
-    return accounts.computeIfAbsent(group, absent -> new Account(now));
+  /** Takes a place for a query, or returns its refusal. */
+  @Nullable ProposeResult admitQuery(GroupKey group, int bytes, long now) {
+    Account account = accountOf(group, now);
+    return take(group, account, account.queries, bytes, now);
   }
 
-  /**
-   * Takes a place, or returns the refusal of the request.
-   *
-   * @param ofProposals the bounds of the proposals of the group; null for a query
-   */
-  @Nullable ProposeResult take(GroupKey group, int bytes, @Nullable Limits ofProposals, long now) {
-    return take(group, accounts.get(group), bytes, ofProposals, now);
+  private Account accountOf(GroupKey group, long now) {
+    Account known = accounts.get(group);
+    return known != null ? known : accounts.computeIfAbsent(group, key -> new Account(key, now));
   }
 
   private @Nullable ProposeResult take(
-      GroupKey group,
-      @Nullable Account account,
-      int bytes,
-      @Nullable Limits ofProposals,
-      long now) {
-    if (bytes > shared.maxBytes()) {
-      return ProposeResult.of(
-          Status.TOO_LARGE,
-          "at most " + shared.maxBytes() + " bytes may wait (maxPendingBytes); got " + bytes);
+      GroupKey group, Account account, Quota quota, int bytes, long now) {
+    account.progressAt = account.hasRequests() ? account.progressAt : now;
+    boolean fits = bytes <= shared.maxBytes();
+    if (fits && quota.take(1, bytes, now - account.progressAt < STALL_NANOS)) {
+      return null;
     }
-    // The first proposal passes, so that the group can refuse one that is too large for it.
-    if (account != null
-        && ofProposals != null
-        && account.proposals.requests > 0
-        && !account.proposals.hasRoom(bytes, ofProposals.requests(), ofProposals.bytes())) {
-      return overloaded(account.proposals + " wait for " + group, ofProposals);
-    }
-    if (!shared.take(shard, 1, bytes) && !takeReserve(account, bytes, now)) {
-      Usage total = new Usage();
-      total.add(shared.taken(), shared.takenBytes());
-      long own = account == null ? 0 : account.all.requests;
-      return overloaded(
-          total + " wait, " + own + " of them for " + group,
-          new Limits(shared.maxRequests(), shared.maxBytes()));
-    }
-    Account own = account != null ? account : accountOf(group, now);
-    own.progressAt = own.all.requests == 0 ? now : own.progressAt;
-    count(own, 1, bytes, ofProposals != null);
-    return null;
-  }
-
-  private boolean takeReserve(@Nullable Account account, int bytes, long now) {
-    if (account == null || account.all.requests == 0) {
-      return shared.takeReserve(1, bytes, 0, 0);
-    }
-    return now - account.progressAt < STALL_NANOS
-        && shared.takeReserve(1, bytes, account.all.requests, account.all.bytes);
-  }
-
-  private static ProposeResult overloaded(String waiting, Limits bound) {
-    return ProposeResult.of(
-        Status.OVERLOADED,
-        waiting + "; at most " + bound.requests() + " with " + bound.bytes() + " bytes");
+    forgetIfUnused(group, account);
+    return fits
+        ? ProposeResult.of(Status.OVERLOADED, quota.refusal())
+        : ProposeResult.of(
+            Status.TOO_LARGE,
+            "at most " + shared.maxBytes() + " bytes may wait (maxPendingBytes); got " + bytes);
   }
 
   /**
    * Frees the places of proposals with their results, which were admitted for one group. Returns
-   * whether callers wait for room in it.
+   * the callers that wait for room in it; null if none has waited.
    */
-  boolean release(List<Proposal> proposals, long now) {
+  @Nullable RoomWaiters release(List<Proposal> proposals, long now) {
     long bytes = 0;
     int executed = 0;
     long waitedNanos = 0;
@@ -179,23 +133,18 @@ final class Places {
     Account account = Objects.requireNonNull(accounts.get(group));
     if (executed > 0) {
       account.hasRate = true;
+      account.progressAt = now;
       account.queue.answered(executed, waitedNanos, now);
     }
-    release(group, proposals.size(), bytes, true, executed > 0, now);
-    return !account.waiters.isEmpty();
+    account.proposals.giveBack(proposals.size(), bytes);
+    forgetIfUnused(group, account);
+    return account.waiters;
   }
 
-  /** Frees the places of requests that have their results, and {@code bytes} together. */
-  void release(
-      GroupKey group,
-      int requests,
-      long bytes,
-      boolean isProposal,
-      boolean hasSucceeded,
-      long now) {
+  /** Frees the place of a query that has its result. */
+  void releaseQuery(GroupKey group, int bytes, boolean hasSucceeded, long now) {
     Account account = Objects.requireNonNull(accounts.get(group));
-    count(account, -requests, -bytes, isProposal);
-    shared.giveBack(shard, requests, bytes);
+    account.queries.giveBack(bytes);
     account.progressAt = hasSucceeded ? now : account.progressAt;
     forgetIfUnused(group, account);
   }
@@ -206,7 +155,7 @@ final class Places {
     }
   }
 
-  /** Forgets the rates of the groups without requests, since many of them may have been deleted. */
+  /** Forgets the groups without requests, since many of them may have been deleted. */
   void forgetIdle() {
     accounts.values().removeIf(Account::isIdle);
   }
@@ -217,40 +166,18 @@ final class Places {
    */
   boolean hasRoom(GroupKey group) {
     Account account = accounts.get(group);
-    if (account == null || account.proposals.requests == 0) {
-      return true;
+    return account == null
+        || account.proposals.taken() == 0
+        || (account.queue.isShort(account.proposals.taken())
+            && account.proposals.isFarFromBounds());
+  }
+
+  /** Returns the callers that wait for room in a group. Add one before the next call. */
+  RoomWaiters waitersOf(GroupKey group, long now, Supplier<RoomWaiters> first) {
+    Account account = accountOf(group, now);
+    if (account.waiters == null) {
+      account.waiters = first.get();
     }
-    Usage own = account.proposals;
-    return account.queue.isShort(own.requests)
-        && own.requests < account.limits.requests() / 2
-        && own.bytes < account.limits.bytes() / 2
-        && shared.isBelowShare(account.all.requests, account.all.bytes);
-  }
-
-  void addWaiter(GroupKey group, CompletableFuture<Void> waiter, long now) {
-    accountOf(group, now).waiters.add(waiter);
-  }
-
-  int waitersOf(GroupKey group) {
-    Account account = accounts.get(group);
-    return account == null ? 0 : account.waiters.size();
-  }
-
-  /** Removes the oldest waiter of a group; returns null if there is none, or no room. */
-  @Nullable CompletableFuture<Void> nextWaiter(GroupKey group) {
-    Account account = accounts.get(group);
-    if (account == null || !hasRoom(group)) {
-      return null;
-    }
-    CompletableFuture<Void> next = account.waiters.poll();
-    forgetIfUnused(group, account);
-    return next;
-  }
-
-  private static void count(Account account, int change, long bytes, boolean isProposal) {
-    account.all.add(change, bytes);
-    if (isProposal) {
-      account.proposals.add(change, bytes);
-    }
+    return account.waiters;
   }
 }

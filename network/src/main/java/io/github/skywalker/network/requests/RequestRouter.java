@@ -13,6 +13,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RoomWaiters;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ShardedLimit;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ public final class RequestRouter<T> implements RequestSender {
         clock,
         destinations,
         () -> callbacks,
-        new RequestBounds(limits.requests(), limits.bytes()),
+        new RequestBounds("requests to all groups", limits.requests(), limits.bytes(), true),
         seed);
   }
 
@@ -112,7 +113,7 @@ public final class RequestRouter<T> implements RequestSender {
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.sweptAt = clock.nanos();
-    Arrays.setAll(callbacks, shard -> new Callbacks(executors.get()));
+    Arrays.setAll(callbacks, shard -> new Callbacks(executors.get(), clock));
     Arrays.setAll(
         intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
   }
@@ -150,9 +151,10 @@ public final class RequestRouter<T> implements RequestSender {
   @Override
   public CompletableFuture<Void> awaitRoom(GroupKey group) {
     CompletableFuture<Void> room = newFuture(group);
-    Intake intake = intakeOf(group);
-    Runnable offer = () -> callbacksOf(group).add(List.of(() -> intake.offerRoom(group)));
-    return intake.awaitRoom(group, room, offer) ? room : CompletableFuture.completedFuture(null);
+    Executor later = task -> callbacksOf(group).add(List.of(task));
+    return intakeOf(group).awaitRoom(group, room, later)
+        ? room
+        : CompletableFuture.completedFuture(null);
   }
 
   @Override
@@ -329,23 +331,24 @@ public final class RequestRouter<T> implements RequestSender {
 
   /** Frees the places of ended proposals, and calls their callbacks after those of a group. */
   void callBack(GroupKey group, List<Proposal> proposals) {
-    List<Runnable> offers = new ArrayList<>(0);
+    List<RoomWaiters> waiters = new ArrayList<>(0);
     List<Runnable> calls = new ArrayList<>(proposals.size() + 2);
-    calls.add(() -> release(proposals, offers)); // Before the callbacks, which may propose again.
+    calls.add(() -> release(proposals, waiters)); // Before the callbacks, which may propose again.
     calls.addAll(proposals);
-    calls.add(() -> offers.forEach(Runnable::run));
+    calls.add(() -> waiters.forEach(RoomWaiters::offerSoon));
     callbacksOf(group).add(calls);
   }
 
-  /** Frees places, and adds a task to {@code offers} for each group in which callers await room. */
-  private static void release(List<Proposal> proposals, List<Runnable> offers) {
+  /** Frees places, and collects the callers that wait for them. */
+  private static void release(List<Proposal> proposals, List<RoomWaiters> waiters) {
     int start = 0;
     for (int end = 1; end <= proposals.size(); end++) {
       GroupKey group = proposals.get(start).admittedFor;
       if (end == proposals.size() || !proposals.get(end).admittedFor.equals(group)) {
         Intake intake = Objects.requireNonNull(proposals.get(start).intake);
-        if (intake.release(proposals.subList(start, end))) {
-          offers.add(() -> intake.offerRoom(group));
+        RoomWaiters ofGroup = intake.release(proposals.subList(start, end));
+        if (ofGroup != null) {
+          waiters.add(ofGroup);
         }
         start = end;
       }

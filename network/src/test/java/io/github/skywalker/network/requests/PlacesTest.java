@@ -4,8 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.RequestBounds;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,16 +21,24 @@ final class PlacesTest {
   private static final int BYTES = 64 << 20;
   private static final GroupKey HEALTHY = GroupKey.of("healthy");
 
-  private final Places places = new Places(new RequestBounds(REQUESTS, BYTES), 0);
+  private final Places places = new Places(new RequestBounds("requests", REQUESTS, BYTES, true), 0);
   private long now;
 
   /** Takes places until one is refused, and returns their number. */
   private int fill(GroupKey group, int bytes, Limits ofProposals) {
     int taken = 0;
-    while (places.take(group, bytes, ofProposals, now) == null) {
+    byte[] value = new byte[bytes];
+    while (places.admit(proposal(group, value), ofProposals) == null) {
       taken++;
     }
     return taken;
+  }
+
+  private Proposal proposal(GroupKey group, byte[] value) {
+    Proposal proposal =
+        new Proposal(group, value, ProposeOptions.DEFAULT, Duration.ofSeconds(10), result -> {});
+    proposal.admittedAt = now;
+    return proposal;
   }
 
   private int fill(GroupKey group, int bytes) {
@@ -50,12 +63,12 @@ final class PlacesTest {
   @Test
   void anyNumberOfStalledGroupsLeavesTheReserveToAGroupThatAnswers() {
     for (int dead = 1; dead <= 1_000; dead++) {
-      assertNull(places.take(GroupKey.of(dead), 1, null, now));
+      assertNull(places.admitQuery(GroupKey.of(dead), 1, now));
     }
-    assertNull(places.take(HEALTHY, 1, null, now));
-    assertNull(places.take(HEALTHY, 1, null, now));
+    assertNull(places.admitQuery(HEALTHY, 1, now));
+    assertNull(places.admitQuery(HEALTHY, 1, now));
     now += Places.STALL_NANOS;
-    places.release(HEALTHY, 1, 1, false, true, now);
+    places.releaseQuery(HEALTHY, 1, true, now);
     for (int dead = 1; dead <= 1_000; dead++) {
       fill(GroupKey.of(dead), 1);
     }
@@ -74,12 +87,14 @@ final class PlacesTest {
 
   @Test
   void theBoundsOfAGroupCountItsProposalsOnly() {
-    assertNull(places.take(HEALTHY, 5_000, null, now));
+    assertNull(places.admitQuery(HEALTHY, 5_000, now));
     assertEquals(100, fill(HEALTHY, 1, new Limits(100, 1_000)));
     assertEquals(10, fill(GroupKey.of(1), 100, new Limits(100, 1_000)));
-    assertNull(places.take(HEALTHY, 1, null, now));
+    assertNull(places.admitQuery(HEALTHY, 1, now));
 
-    places.release(HEALTHY, 1, 1, true, false, now);
+    Proposal ended = proposal(HEALTHY, new byte[1]);
+    ended.end(ProposeResult.of(Status.CANCELLED, ""));
+    assertNull(places.release(List.of(ended), now));
     assertEquals(1, fill(HEALTHY, 1, new Limits(100, 1_000)));
   }
 }

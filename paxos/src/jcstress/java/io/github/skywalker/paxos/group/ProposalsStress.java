@@ -16,7 +16,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.runtime.NodeQuota;
+import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.TaskLoop;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ public class ProposalsStress {
             Map.of(),
             null,
             null);
-    NodeQuota ofNode = new NodeQuota("proposals on this node", 100, 1 << 20);
+    RequestBounds ofNode = new RequestBounds("proposals on this node", 100, 1 << 20);
     return new ProposalCheck(
         1,
         options,

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -165,13 +166,14 @@ final class ApplicationWatch {
     if (read > nanos) {
       return Optional.of("a query or the function of a read" + hasNotReturned(read));
     }
-    long callback = proposals.blockedNanos();
-    return callback > nanos
+    long callback = proposals.callbacks().blockedNanos();
+    Thread calling = proposals.callbacks().thread();
+    return callback > nanos && calling != null
         ? Optional.of(
             "a callback of a proposal"
                 + hasNotReturned(callback)
                 + " and delays the callbacks of all groups; it runs "
-                + proposals.runningCode())
+                + StuckThreads.codeOf(calling))
         : Optional.empty();
   }
 

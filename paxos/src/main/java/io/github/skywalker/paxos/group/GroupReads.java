@@ -8,14 +8,14 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
-import io.github.skywalker.paxos.runtime.NodeQuota;
-import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.Interrupts;
+import io.github.skywalker.util.Quota;
+import io.github.skywalker.util.RequestBounds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -166,7 +166,7 @@ public final class GroupReads {
    */
   GroupReads(
       GroupContext context,
-      NodeQuota ofNode,
+      RequestBounds ofNode,
       SpillStore results,
       Applier applier,
       Supplier<Executor> queryLane,

@@ -12,9 +12,9 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.RoundTrips;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
-import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.RequestBounds;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -40,9 +40,9 @@ public record NodeServices(
   public NodeServices withOwnQuotas(GroupOptions group) {
     Limits own =
         new Limits(
-            new NodeQuota(
+            new RequestBounds(
                 "proposals on this node", group.maxPendingProposals(), group.maxPendingBytes()),
-            new NodeQuota("read barriers on this node", group.maxPendingReads(), 0),
+            new RequestBounds("read barriers on this node", group.maxPendingReads(), 0),
             SpillStore.onHeap(),
             limits.lagBudget,
             limits.backlogs,
@@ -96,8 +96,8 @@ public record NodeServices(
    *     nodes that lag
    */
   public record Limits(
-      NodeQuota proposals,
-      NodeQuota reads,
+      RequestBounds proposals,
+      RequestBounds reads,
       SpillStore results,
       LagBudget lagBudget,
       BacklogBudget backlogs,

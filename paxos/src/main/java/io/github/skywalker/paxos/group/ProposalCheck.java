@@ -9,8 +9,8 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
-import io.github.skywalker.paxos.runtime.NodeQuota;
-import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.util.Quota;
+import io.github.skywalker.util.RequestBounds;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -101,7 +101,7 @@ public final class ProposalCheck {
   ProposalCheck(
       int node,
       GroupOptions options,
-      NodeQuota ofNode,
+      RequestBounds ofNode,
       Supplier<GroupView> group,
       BooleanSupplier leads,
       LongSupplier unappliedBytes,

@@ -16,17 +16,18 @@ import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.network.requests.Callbacks;
 import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
-import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.RoomWaiters;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayList;
@@ -34,8 +35,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,41 +68,15 @@ public final class Proposals {
     }
   }
 
-  /**
-   * The results of one value while their callbacks run. If a callback does not return when the node
-   * closes, another thread continues with the next one.
-   */
-  private static final class Calls {
-    private final List<Answer> answers;
-    private final Thread thread;
-    private final long since;
-
-    /** The unfinished calls of an earlier value, whose callback has not returned; or null. */
-    private final @Nullable Calls blocked;
-
-    /** The index of the next callback. */
-    private final AtomicInteger next;
-
-    Calls(List<Answer> answers, AtomicInteger next, long since, @Nullable Calls blocked) {
-      this.answers = answers;
-      this.next = next;
-      this.thread = Thread.currentThread();
-      this.since = since;
-      this.blocked = blocked;
-    }
-  }
-
   private final GroupOptions options;
   private final Clock clock;
-  private final Executor callbacks;
+  private final Executor executor;
+  private final Callbacks callbacks;
   private final ResultCounter results;
   private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
   private final RoomWaiters waiters;
-
-  /** The callbacks that are running now; null if there are none. */
-  private final AtomicReference<@Nullable Calls> running = new AtomicReference<>();
 
   /** Whether the group loop has ended, so that nothing takes proposals from the queue. */
   private volatile boolean ended;
@@ -127,7 +100,8 @@ public final class Proposals {
     this.options = options;
     this.check = check;
     this.clock = clock;
-    this.callbacks = callbacks;
+    this.executor = callbacks;
+    this.callbacks = new Callbacks(callbacks, clock);
     this.results = results;
     this.wakeup = wakeup;
     this.waiters = new RoomWaiters(check::hasRoom, callbacks);
@@ -140,7 +114,10 @@ public final class Proposals {
 
   /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom() {
-    return waiters.add();
+    CompletableFuture<Void> room = callbacks.newFuture();
+    waiters.add(room);
+    waiters.offerSoon();
+    return room;
   }
 
   /**
@@ -386,8 +363,15 @@ public final class Proposals {
   public void end() {
     ended = true;
     ProposeResult result = ProposeResult.of(Status.UNAVAILABLE, "the node was closed");
-    callAll(
-        answerSessions(drain().stream().map(late -> new Answer(late.caller(), result)).toList()));
+    List<Answer> answers =
+        answerSessions(drain().stream().map(late -> new Answer(late.caller(), result)).toList());
+    count(answers);
+    Interrupts interrupts = new Interrupts();
+    for (int i = 0; i < answers.size(); i++) {
+      callAt(answers, i, interrupts);
+    }
+    interrupts.restore();
+    waiters.offerSoon();
   }
 
   /** Calls the callback of an accepted proposal, after the callbacks of all earlier answers. */
@@ -408,10 +392,10 @@ public final class Proposals {
       return;
     }
     Runnable task = () -> callAll(answers);
-    if (last && callbacks instanceof TaskLoop loop) {
+    if (last && executor instanceof TaskLoop loop) {
       loop.follow(task);
     } else {
-      callbacks.execute(task);
+      executor.execute(task);
     }
   }
 
@@ -447,37 +431,36 @@ public final class Proposals {
     return others;
   }
 
-  private void callAll(List<Answer> answers) {
-    callAll(answers, new AtomicInteger());
-  }
-
   @NotInlined
-  private void callAll(List<Answer> answers, AtomicInteger next) {
-    Calls calls = new Calls(answers, next, clock.nanos(), running.get());
-    running.set(calls);
+  private void callAll(List<Answer> answers) {
+    count(answers);
     Interrupts interrupts = new Interrupts();
-    ResultCounter.Batch counted = results.begin(calls.since);
-    check.answered(answers.size() - next.get(), calls.since);
-    for (int i = next.getAndIncrement(); i < answers.size(); i = next.getAndIncrement()) {
-      Caller waiting = answers.get(i).caller();
-      counted.add(answers.get(i).result().status(), waiting.submittedNanos(), 1);
-      if (i + 1 == answers.size()) {
-        counted.end(); // Before the last callback, so that a single result is counted at once.
-      }
-      wakeup.beforeCallback(i + 1 < answers.size());
-      check.release(1, waiting.bytes()); // Before the callback, which may propose again.
-      ProposeResult result = answers.get(i).result();
-      if (result.output() instanceof HeldBytes) {
-        // The callback may keep the output, so the list must not keep the callback.
-        answers.set(i, CALLED);
-      }
-      call(waiting.callback(), waiting.submittedNanos(), result, interrupts);
-    }
-    counted.end();
+    callbacks.callNow(answers.size(), index -> callAt(answers, index, interrupts));
     wakeup.wakeIfOwed();
-    running.compareAndSet(calls, calls.blocked);
     waiters.offerSoon();
     interrupts.restore();
+  }
+
+  private void count(List<Answer> answers) {
+    long now = clock.nanos();
+    ResultCounter.Batch counted = results.begin(now);
+    for (Answer answer : answers) {
+      counted.add(answer.result().status(), answer.caller().submittedNanos(), 1);
+    }
+    counted.end();
+    check.answered(answers.size(), now);
+  }
+
+  private void callAt(List<Answer> answers, int index, Interrupts interrupts) {
+    Caller waiting = answers.get(index).caller();
+    wakeup.beforeCallback(index + 1 < answers.size());
+    check.release(1, waiting.bytes()); // Before the callback, which may propose again.
+    ProposeResult result = answers.get(index).result();
+    if (result.output() instanceof HeldBytes) {
+      // The callback may keep the output, so the list must not keep the callback.
+      answers.set(index, CALLED);
+    }
+    call(waiting.callback(), waiting.submittedNanos(), result, interrupts);
   }
 
   private void observe(long submittedNanos, ProposeResult result, Interrupts interrupts) {
@@ -507,27 +490,12 @@ public final class Proposals {
    */
   boolean watch() {
     wakeup.wakeIfOwed();
-    return check.pending() > 0 || running.get() != null;
+    return check.pending() > 0 || callbacks.isRunning();
   }
 
-  /** Runs the callbacks that are queued behind a blocked callback, on another thread. */
-  public void answerRest() {
-    for (Calls calls = running.get(); calls != null; calls = calls.blocked) {
-      Calls begun = calls;
-      callbacks.execute(() -> callAll(begun.answers, begun.next));
-    }
-  }
-
-  /** Returns for how long the callbacks of one value have been running; 0 if none are running. */
-  long blockedNanos() {
-    Calls calls = running.get();
-    return calls == null ? 0 : Math.max(0, clock.nanos() - calls.since);
-  }
-
-  /** Returns the code that the callbacks are running now, for the log. */
-  String runningCode() {
-    Calls calls = running.get();
-    return calls == null ? "" : StuckThreads.codeOf(calls.thread);
+  /** Returns the queue of the callbacks, for watching it. */
+  public Callbacks callbacks() {
+    return callbacks;
   }
 
   public int pending() {

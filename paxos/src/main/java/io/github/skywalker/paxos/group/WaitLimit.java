@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.runtime.NodeQuota;
+import io.github.skywalker.util.RequestBounds;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class WaitLimit {
   private static final double KEPT_RATE = 0.9;
 
   private final int group;
-  private final NodeQuota ofNode;
+  private final RequestBounds ofNode;
   private final LongSupplier roundTripNanos;
 
   /** The answers in the present period, and its start. Guarded by this object. */
@@ -76,7 +76,7 @@ final class WaitLimit {
    * @param ofNode counts the waiting proposals of all groups of the node
    * @param roundTripNanos returns the time until a majority of the nodes can have answered
    */
-  WaitLimit(int group, NodeQuota ofNode, LongSupplier roundTripNanos, long now) {
+  WaitLimit(int group, RequestBounds ofNode, LongSupplier roundTripNanos, long now) {
     this.group = group;
     this.ofNode = ofNode;
     this.roundTripNanos = roundTripNanos;

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.node;
 
+import static io.github.skywalker.util.Tasks.call;
+
 import com.google.common.util.concurrent.Futures;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
@@ -26,7 +28,6 @@ import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -456,19 +457,5 @@ public final class ManagedRegistry implements HostedGroups {
                       return group;
                     }))
         .thenCompose(written -> log.lastBatch);
-  }
-
-  private static <T> CompletableFuture<T> call(Executor loop, Callable<T> task) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            result.complete(task.call());
-          } catch (Exception | Error failed) {
-            MemoryAlarm.check(failed);
-            result.completeExceptionally(failed);
-          }
-        });
-    return result;
   }
 }

@@ -27,9 +27,9 @@ import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
-import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RequestBounds;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -154,12 +154,12 @@ public final class NodeGroups {
     WorkList senders =
         resources.changes().subscribe("backlogs").withProgress().list(this::mayHaveBacklog);
     return new NodeServices.Limits(
-        new NodeQuota(
+        new RequestBounds(
             "proposals on this node",
             options.maxPendingProposals(),
             options.maxPendingBytes(),
             isManaged),
-        new NodeQuota("read barriers on this node", options.maxPendingReads(), 0, isManaged),
+        new RequestBounds("read barriers on this node", options.maxPendingReads(), 0, isManaged),
         resources.storage().results(),
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(

@@ -218,7 +218,7 @@ public final class NodeShutdown {
     long end = resources.clock().nanos() + REST_NANOS;
     do {
       loops.replaceStuckThreads(CHECK_NANOS);
-      groups.forEach(group -> group.proposals().answerRest());
+      groups.forEach(group -> group.proposals().callbacks().callRest());
       if (managed != null) {
         managed.requests().answerRest();
       }

@@ -1,11 +1,12 @@
 package io.github.skywalker.paxos.runtime;
 
+import static io.github.skywalker.util.Tasks.call;
+
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.io.IOException;
@@ -309,32 +310,17 @@ public final class Loops implements AutoCloseable {
 
   /** Runs a task that can take long, and {@link #report}s its result. */
   public <T extends @Nullable Object> CompletableFuture<T> callSlowTask(Callable<T> task) {
-    return call(slowTasks(), task);
+    return report(call(slowTasks(), task));
   }
 
   /** Like {@link #callSlowTask}, for a piece of a backup, which waits for its share of the time. */
   public CompletableFuture<byte[]> readForBackup(Callable<byte[]> piece) {
-    return call(backupPieces.of(BackgroundJob.BACKUP), piece);
+    return report(call(backupPieces.of(BackgroundJob.BACKUP), piece));
   }
 
   /** Returns the budget for the background work on these loops. */
   public BackgroundWork work() {
     return work;
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> call(Executor loop, Callable<T> task) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<T> answer = report(result);
-    loop.execute(
-        () -> {
-          try {
-            result.complete(task.call());
-          } catch (Exception | Error failed) {
-            MemoryAlarm.check(failed);
-            result.completeExceptionally(failed);
-          }
-        });
-    return answer;
   }
 
   /**

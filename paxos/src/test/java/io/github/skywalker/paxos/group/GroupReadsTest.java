@@ -19,9 +19,9 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -99,7 +99,7 @@ class GroupReadsTest {
               null,
               NodeObserver.NONE,
               () -> {}),
-          new NodeQuota("read barriers on this node", 100, 0),
+          new RequestBounds("read barriers on this node", 100, 0),
           SpillStore.onHeap(),
           applier,
           () -> queryTasks::add,

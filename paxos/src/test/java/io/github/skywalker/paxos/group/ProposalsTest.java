@@ -21,8 +21,8 @@ import io.github.skywalker.paxos.StillLoop;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.runtime.NodeQuota;
-import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.util.Quota;
+import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.ThreadLoop;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,8 @@ final class ProposalsTest {
   private static final int USERS = 4;
   private static final int EACH = 5_000;
   private static final int PLACES = 50;
-  private static final NodeQuota OF_NODE = new NodeQuota("proposals on this node", 1000, 1 << 20);
+  private static final RequestBounds OF_NODE =
+      new RequestBounds("proposals on this node", 1000, 1 << 20);
 
   private static final Membership ALONE =
       Membership.founding(List.of(new Member(1, "127.0.0.1", 7001)));
@@ -58,7 +59,7 @@ final class ProposalsTest {
     return check(options, OF_NODE);
   }
 
-  private static ProposalCheck check(GroupOptions options, NodeQuota ofNode) {
+  private static ProposalCheck check(GroupOptions options, RequestBounds ofNode) {
     GroupView view =
         new GroupView(
             Phase.PREPARED,
@@ -96,7 +97,7 @@ final class ProposalsTest {
   /** Rule Q7. */
   @Test
   void proposalsThatWouldWaitTooLongAreRefused() {
-    NodeQuota ofNode = new NodeQuota("proposals on this node", 100_000, 1 << 20);
+    RequestBounds ofNode = new RequestBounds("proposals on this node", 100_000, 1 << 20);
     Quota ofOthers = new Quota("proposals", 2, 100_000, 0, ofNode);
     for (int i = 0; i < WaitLimit.FREE_ON_NODE; i++) {
       assertTrue(ofOthers.take(0));
@@ -211,7 +212,7 @@ final class ProposalsTest {
   }
 
   @Test
-  void callbacksBehindABlockedOneAreCalledAfterThoseOfLaterValues() throws Exception {
+  void callbacksBehindABlockedOneAreCalledInOrderByAnotherThread() throws Exception {
     Deferred deferred = new Deferred();
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
@@ -229,15 +230,14 @@ final class ProposalsTest {
     Thread stuck = new Thread(deferred::runNextTask);
     stuck.start();
     inside.await();
+    deferred.proposals.callbacks().callRest();
+    deferred.runNextTask();
     deferred.runNextTask();
 
-    deferred.proposals.answerRest();
-    deferred.runNextTask();
-
-    assertEquals(List.of("later", "behind"), called);
+    assertEquals(List.of("behind", "later"), called);
     released.countDown();
     stuck.join();
-    assertEquals(List.of("later", "behind"), called);
+    assertEquals(List.of("behind", "later"), called);
     assertFalse(deferred.proposals.watch());
   }
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.runtime.NodeQuota;
-import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.util.Quota;
+import io.github.skywalker.util.RequestBounds;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class WaitLimitTest {
   private static final int LIMIT =
       (int) TimeUnit.NANOSECONDS.toMillis(WaitLimit.LONGEST_WAIT_NANOS) * PER_MILLI;
 
-  private final NodeQuota ofNode = new NodeQuota("proposals", 1_000_000, 0);
+  private final RequestBounds ofNode = new RequestBounds("proposals", 1_000_000, 0);
   private final Quota ofGroups = new Quota("proposals", 1, 1_000_000, 0, ofNode);
   private long roundTripNanos;
   private long now = 1;

@@ -60,14 +60,4 @@ final class Candidates {
   private int priority(int node) {
     return priorities.getOrDefault(node, 0);
   }
-
-  /** Returns the priority 1 for each candidate, and 0 for the other available members. */
-  Map<Integer, Integer> ranks(List<Integer> members) {
-    List<Integer> best = of(members, Set.of());
-    Map<Integer, Integer> ranks = new HashMap<>();
-    members.stream()
-        .filter(this::isAvailable)
-        .forEach(node -> ranks.put(node, best.contains(node) ? 1 : 0));
-    return ranks;
-  }
 }

@@ -77,8 +77,8 @@ final class ManagedMasters implements Tally.Sums<ManagedMasters.Entry> {
     if (!successors.isEmpty() || takers.isEmpty()) {
       return new SuccessorPlan(successors, isComplete);
     }
-    ClusterShares shares = new ClusterShares(reports);
-    List<ClusterShares.Step> steps = shares.direct();
+    MasterShares shares = new MasterShares(reports);
+    List<MasterShares.Step> steps = shares.direct();
     if (steps.isEmpty()) {
       steps = shares.lastOfChain().filter(step -> step.giver() == self).stream().toList();
       if (!steps.isEmpty() && !areSteady) {
@@ -87,7 +87,7 @@ final class ManagedMasters implements Tally.Sums<ManagedMasters.Entry> {
     }
     // A group that one step has passed is of no use to a later step for the same taker.
     Map<Integer, Iterator<Entry>> rests = new HashMap<>();
-    for (ClusterShares.Step step : steps) {
+    for (MasterShares.Step step : steps) {
       if (step.giver() == self) {
         Iterators.tryFind(
                 rests.computeIfAbsent(

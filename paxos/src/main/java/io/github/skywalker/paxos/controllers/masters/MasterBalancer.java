@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Spreads the masters of the groups evenly over the nodes. There is no coordinator: each node hands
- * over groups that it leads itself, if it leads more than its share. {@link MasterPlacement}
- * computes the share, and {@link Candidates} chooses the members that get one. The shares of
- * managed groups cover the whole cluster: see {@link ManagedMasters}.
+ * over groups that it leads itself, if it leads more than its share. {@link MasterShares} computes
+ * the share, and {@link Candidates} chooses the members that get one. The shares of managed groups
+ * cover the whole cluster: see {@link ManagedMasters}.
  *
  * <p>Hand-overs begin when the same nodes have been available for some time, and only a few groups
  * move at once. The groups are examined only after a change of a master, a membership or the

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -38,21 +40,19 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
   }
 
   private static final class SameMembers {
-    final MasterPlacement placement;
+    /** The number of groups that each master leads. */
+    final Map<Integer, Integer> led = new HashMap<>();
+
     final NavigableMap<Integer, ReadOnlyGroup> own = new TreeMap<>();
     int groups;
-
-    SameMembers(List<Integer> members) {
-      this.placement = new MasterPlacement(members);
-    }
   }
 
   private final Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
 
   @Override
   public void count(int id, Entry entry, int sign) {
-    SameMembers set = byMembers.computeIfAbsent(entry.members, SameMembers::new);
-    set.placement.add(entry.master, sign);
+    SameMembers set = byMembers.computeIfAbsent(entry.members, members -> new SameMembers());
+    set.led.merge(entry.master, sign, Integer::sum);
     set.groups += sign;
     if (entry.isOwn) {
       var unused = sign > 0 ? set.own.put(id, entry.group) : set.own.remove(id);
@@ -75,9 +75,13 @@ final class StaticMasters implements Tally.Sums<StaticMasters.Entry> {
     for (Map.Entry<List<Integer>, SameMembers> each : byMembers.entrySet()) {
       SameMembers set = each.getValue();
       Map<Integer, Integer> places = new TreeMap<>();
-      set.placement
-          .moves(self, candidates.ranks(each.getKey()))
-          .forEach(node -> places.merge(node, 1, Integer::sum));
+      SortedMap<Integer, Integer> led = new TreeMap<>();
+      each.getKey().stream()
+          .filter(candidates::isAvailable)
+          .forEach(node -> led.put(node, set.led.getOrDefault(node, 0)));
+      MasterShares.amongMembers(led, Set.copyOf(candidates.of(each.getKey(), Set.of()))).stream()
+          .filter(step -> step.giver() == self)
+          .forEach(step -> places.merge(step.taker(), 1, Integer::sum));
       for (ReadOnlyGroup group : SuccessorPlan.inTurn(set.own, after)) {
         if (places.isEmpty()) {
           break;

@@ -85,7 +85,11 @@ public final class NodeRouters {
         Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
             ^ resources.world().seed();
     RequestBounds bounds =
-        new RequestBounds(options.maxPendingProposals(), options.maxPendingBytes());
+        new RequestBounds(
+            "requests of this node",
+            options.maxPendingProposals(),
+            options.maxPendingBytes(),
+            true);
     for (int i = 0; i < options.groupLoops(); i++) {
       int index = i;
       RunLoop loop = loops.ofGroup(index);

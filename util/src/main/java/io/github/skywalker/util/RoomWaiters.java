@@ -1,6 +1,5 @@
-package io.github.skywalker.paxos.group;
+package io.github.skywalker.util;
 
-import io.github.skywalker.util.CallbackFuture;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -8,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The callers that wait for room in a static group, in the order of their calls. Thread: any. */
-final class RoomWaiters {
+/** The callers that wait for room in a group, in the order of their calls. Thread: any. */
+public final class RoomWaiters {
   private final BooleanSupplier hasRoom;
   private final Executor callbacks;
 
@@ -18,23 +17,24 @@ final class RoomWaiters {
 
   private volatile int count;
 
-  RoomWaiters(BooleanSupplier hasRoom, Executor callbacks) {
+  /** Creates an empty queue, whose futures the executor of callbacks completes. */
+  public RoomWaiters(BooleanSupplier hasRoom, Executor callbacks) {
     this.hasRoom = hasRoom;
     this.callbacks = callbacks;
   }
 
-  CompletableFuture<Void> add() {
-    CompletableFuture<Void> room = CallbackFuture.completedBy(callbacks);
-    synchronized (this) {
-      waiters.add(room);
-      count = waiters.size();
-    }
-    offerSoon();
-    return room;
+  /** Adds a waiter. Call {@link #offerSoon} afterwards. */
+  public synchronized void add(CompletableFuture<Void> room) {
+    waiters.add(room);
+    count = waiters.size();
+  }
+
+  public boolean isEmpty() {
+    return count == 0;
   }
 
   /** Call it after places were freed. */
-  void offerSoon() {
+  public void offerSoon() {
     if (count > 0 && hasRoom.getAsBoolean()) {
       callbacks.execute(this::offer);
     }

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.controllers.masters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.controllers.masters.ClusterShares.Step;
+import io.github.skywalker.paxos.controllers.masters.MasterShares.Step;
 import io.github.skywalker.paxos.peers.MasterReport;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
@@ -17,15 +17,15 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests which masters move between the nodes of a managed cluster. */
-class ClusterSharesTest {
+class MasterSharesTest {
 
   /** Returns the shares of nodes with the ids 1, 2 and so on. */
-  private static ClusterShares shares(MasterReport... reports) {
+  private static MasterShares shares(MasterReport... reports) {
     SortedMap<Integer, MasterReport> byNode = new TreeMap<>();
     for (MasterReport report : reports) {
       byNode.put(byNode.size() + 1, report);
     }
-    return new ClusterShares(byNode);
+    return new MasterShares(byNode);
   }
 
   private static MasterReport leads(int groups, Integer... takers) {
@@ -40,21 +40,21 @@ class ClusterSharesTest {
 
   @Test
   void aDifferenceOfOneStays() {
-    ClusterShares shares = shares(leads(4, 2, 3), leads(3, 1, 3), leads(3, 1, 2));
+    MasterShares shares = shares(leads(4, 2, 3), leads(3, 1, 3), leads(3, 1, 2));
     assertEquals(List.of(), shares.direct());
     assertEquals(Optional.empty(), shares.lastOfChain());
   }
 
   @Test
   void aNodeThatCanTakeNoGroupOrIsNotAvailableGetsNone() {
-    ClusterShares shares = shares(leads(4, 2, 9), leads(4, 1, 9), leads(0));
+    MasterShares shares = shares(leads(4, 2, 9), leads(4, 1, 9), leads(0));
     assertEquals(List.of(), shares.direct());
     assertEquals(Optional.empty(), shares.lastOfChain());
   }
 
   @Test
   void aChainOfHandOversBeginsAtItsEnd() {
-    ClusterShares shares = shares(leads(2, 2), leads(1, 3), leads(1, 4), leads(0));
+    MasterShares shares = shares(leads(2, 2), leads(1, 3), leads(1, 4), leads(0));
     assertEquals(List.of(), shares.direct());
     assertEquals(Optional.of(new Step(3, 4)), shares.lastOfChain());
   }
@@ -85,7 +85,7 @@ class ClusterSharesTest {
   /** Carries out any one of the planned steps. Returns whether there is one. */
   private static boolean takeOneStep(
       int nodes, List<List<Integer>> members, int[] masters, SplittableRandom random) {
-    ClusterShares shares = new ClusterShares(reports(nodes, members, masters));
+    MasterShares shares = new MasterShares(reports(nodes, members, masters));
     List<Step> steps = shares.direct();
     steps = steps.isEmpty() ? shares.lastOfChain().stream().toList() : steps;
     if (steps.isEmpty()) {

@@ -1,24 +1,24 @@
-package io.github.skywalker.paxos.runtime;
+package io.github.skywalker.util;
 
-import io.github.skywalker.util.ShardedLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Bounds the requests that wait for an answer, in count and bytes (Rule Q1). Requests above the
- * bound are refused. This is the quota of one group. It lies within the {@link NodeQuota}.
+ * bound are refused. This is the quota of one group. It lies within the {@link RequestBounds}.
  *
  * <p>Thread: any.
  */
 public final class Quota {
 
-  private final String what;
-  private final int most;
-  private final long mostBytes;
-  private final NodeQuota within;
+  private final Supplier<String> what;
+  private final RequestBounds within;
   private final int shard;
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicLong takenBytes = new AtomicLong();
+  private volatile int most;
+  private volatile long mostBytes;
 
   /**
    * Creates a quota of which nothing is taken.
@@ -26,14 +26,28 @@ public final class Quota {
    * @param what the kind of requests, for refusals
    * @param most the greatest count
    * @param mostBytes the greatest size; 0 for requests without bytes
-   * @param within the quota of the node, from which each request is taken, too
+   * @param within the bounds of all groups, from which each request is taken, too
    */
-  public Quota(String what, int group, int most, long mostBytes, NodeQuota within) {
-    this.what = what + " in group " + group;
-    this.shard = ShardedLimit.shardOf(group);
-    this.most = most;
-    this.mostBytes = mostBytes;
+  public Quota(String what, int group, int most, long mostBytes, RequestBounds within) {
+    this(() -> what + " in group " + group, ShardedLimit.shardOf(group), within);
+    setBounds(most, mostBytes);
+  }
+
+  /** Creates a quota that has only the bounds of all groups, until {@link #setBounds}. */
+  public Quota(Supplier<String> what, int shard, RequestBounds within) {
+    this.what = what;
+    this.shard = shard;
     this.within = within;
+    this.most = Integer.MAX_VALUE;
+    this.mostBytes = Long.MAX_VALUE;
+  }
+
+  /** Sets the bounds for later requests. */
+  public void setBounds(int count, long bytes) {
+    if (most != count || mostBytes != bytes) {
+      most = count;
+      mostBytes = bytes;
+    }
   }
 
   /** Takes a place for a request of a size; returns false if there is no room. */
@@ -43,13 +57,21 @@ public final class Quota {
 
   /** Takes several places with {@code bytes} together, or none. */
   public boolean take(int count, long bytes) {
+    return take(count, bytes, true);
+  }
+
+  /** Like the other {@code take}, for a group that may be denied the reserve of all groups. */
+  public boolean take(int count, long bytes, boolean mayUseReserve) {
     int all = taken.addAndGet(count);
     if (all > most) {
       taken.addAndGet(-count);
       return false;
     }
     long allBytes = addBytes(bytes);
-    if (allBytes > mostBytes || !within.take(shard, count, bytes, all - count, allBytes - bytes)) {
+    if (allBytes > mostBytes
+        || !(within.take(shard, count, bytes)
+            || (mayUseReserve
+                && within.takeReserve(count, bytes, all - count, allBytes - bytes)))) {
       addBytes(-bytes);
       taken.addAndGet(-count);
       return false;
@@ -93,12 +115,12 @@ public final class Quota {
 
   /** Describes the present use and the bounds, for a request that was refused. */
   public String refusal() {
-    return describe(what, taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
+    return describe(what.get(), taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
   }
 
   static String describe(String what, int taken, long bytes, long most, long mostBytes) {
     String use = mostBytes == 0 ? "" : " with " + bytes + " bytes";
-    String bound = mostBytes == 0 ? "" : " with " + mostBytes + " bytes";
-    return taken + " " + what + " wait" + use + "; at most " + most + bound;
+    String bound = "; at most " + most + (mostBytes == 0 ? "" : " with " + mostBytes + " bytes");
+    return taken + " " + what + " wait" + use + (most == Integer.MAX_VALUE ? "" : bound);
   }
 }

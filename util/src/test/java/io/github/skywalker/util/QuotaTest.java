@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.runtime;
+package io.github.skywalker.util;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the limits on the waiting requests of a group and its node. */
 final class QuotaTest {
 
-  private final NodeQuota ofNode = new NodeQuota("proposals on this node", 3, 50);
+  private final RequestBounds ofNode = new RequestBounds("proposals on this node", 3, 50);
   private final Quota first = new Quota("proposals", 1, 2, 40, ofNode);
   private final Quota second = new Quota("proposals", 2, 2, 40, ofNode);
 
@@ -36,7 +36,7 @@ final class QuotaTest {
 
   @Test
   void groupsThatTakeAllTheyCanLeaveAReserveOnAManagedNode() {
-    NodeQuota managed = new NodeQuota("proposals on this node", 1_000, 1 << 20, true);
+    RequestBounds managed = new RequestBounds("proposals on this node", 1_000, 1 << 20, true);
     for (int group = 1; group <= 10; group++) {
       Quota stalled = new Quota("proposals", group, 2_000, 1 << 20, managed);
       int accepted = 0;
@@ -72,6 +72,8 @@ final class QuotaTest {
             + " 1 proposals on this node wait with 7 bytes; at most 3 with 50 bytes",
         first.refusal());
     assertEquals(
-        "0 reads wait; at most 5", new NodeQuota("reads", 5, 0).refusal(), "reads have no bytes");
+        "0 reads wait; at most 5",
+        new RequestBounds("reads", 5, 0).refusal(),
+        "reads have no bytes");
   }
 }

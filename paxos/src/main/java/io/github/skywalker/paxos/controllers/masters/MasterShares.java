@@ -1,20 +1,26 @@
 package io.github.skywalker.paxos.controllers.masters;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.github.skywalker.paxos.peers.MasterReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * Computes the hand-overs that make the numbers of masters even across the nodes of a managed
- * cluster. All nodes have the same reports. So they compute the same steps, and each node carries
- * out its own. Rule N7.
+ * Computes the hand-overs that make the numbers of masters even across some nodes. All of them have
+ * the same numbers. So they compute the same steps, and each node carries out its own. Rules N5,
+ * N7.
  */
-final class ClusterShares {
+final class MasterShares {
 
   /** Bounds the time for one plan. The next plan continues the work. */
   private static final int MAX_STEPS = 1_024;
@@ -33,10 +39,33 @@ final class ClusterShares {
    *
    * @param reports the reports of the available nodes, by node id
    */
-  ClusterShares(SortedMap<Integer, MasterReport> reports) {
+  MasterShares(SortedMap<Integer, MasterReport> reports) {
     this.nodes = reports.keySet().stream().mapToInt(Integer::intValue).toArray();
     this.led = reports.values().stream().mapToInt(MasterReport::led).toArray();
     this.takers = reports.values().stream().map(this::positionsOfTakers).toArray(int[][]::new);
+  }
+
+  /**
+   * Returns the steps for groups with the same members. The members that are no candidates give all
+   * their groups away, and the candidates share them evenly.
+   *
+   * @param led the number of groups that each available member leads
+   */
+  static List<Step> amongMembers(SortedMap<Integer, Integer> led, Set<Integer> candidates) {
+    SortedMap<Integer, Integer> shares = new TreeMap<>(Maps.filterKeys(led, candidates::contains));
+    List<Step> steps = new ArrayList<>();
+    for (int giver : Sets.difference(led.keySet(), candidates)) {
+      for (int left = led.getOrDefault(giver, 0); left > 0; left--) {
+        int taker = Collections.min(shares.entrySet(), Map.Entry.comparingByValue()).getKey();
+        shares.merge(taker, 1, Integer::sum);
+        steps.add(new Step(giver, taker));
+      }
+    }
+    steps.addAll(
+        new MasterShares(
+                Maps.transformValues(shares, groups -> new MasterReport(groups, candidates)))
+            .direct());
+    return steps;
   }
 
   private int[] positionsOfTakers(MasterReport report) {

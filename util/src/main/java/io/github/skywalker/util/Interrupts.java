@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.runtime;
+package io.github.skywalker.util;
 
 /**
  * The interrupt flag of a thread that calls application code several times. The flag is cleared
