@@ -148,7 +148,11 @@ final class Attempts<T> {
     shared.destinations.send(Objects.requireNonNull(node), request);
   }
 
-  void send(GroupRequest.Builder request) {
+  void send(CallRequest request) {
+    shared.destinations.send(Objects.requireNonNull(node), request);
+  }
+
+  private void send(GroupRequest.Builder request) {
     shared.destinations.send(Objects.requireNonNull(node), request.build());
   }
 

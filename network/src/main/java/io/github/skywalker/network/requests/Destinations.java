@@ -29,6 +29,11 @@ public interface Destinations<T> {
     send(node, request.message());
   }
 
+  /** Sends a query, or another request with one answer. */
+  default void send(T node, CallRequest request) {
+    send(node, request.message());
+  }
+
   /**
    * Encodes or copies the requests that wait since {@link #send}, so that the callers may change
    * the arrays of their values. Must not call the router.

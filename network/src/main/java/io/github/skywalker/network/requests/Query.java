@@ -9,7 +9,6 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.WireText;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A query, which is repeated until it is answered. Thread: the loop of the router. */
 final class Query<T> {
@@ -74,27 +73,35 @@ final class Query<T> {
     if (!isSent && attempts.begin(now)) {
       isSent = true;
       attempts.send(
-          group
-              .request(kind)
-              .setMachine(machine)
-              .setAttempt(attempts.id())
-              .setSession(id)
-              .setValue(UnsafeByteOperations.unsafeWrap(question))
-              .setZone(zone)
-              .setConsistency(consistency.name()));
+          new CallRequest(
+              group,
+              kind,
+              attempts.id(),
+              id,
+              machine,
+              UnsafeByteOperations.unsafeWrap(question),
+              consistency.name(),
+              zone));
     }
   }
 
-  void received(T from, GroupReply reply, @Nullable Object output, long now) {
+  void received(T from, Reply whole, long now) {
+    Object output = whole.output(0);
+    if (whole.result().kind() == GroupReply.Kind.DONE
+        && (output instanceof byte[] || output instanceof HeldBytes)) {
+      var unused = attempts.succeeded(from, whole.result().better(), now);
+      answer.complete(output);
+    } else {
+      notAnswered(whole.message(), now);
+    }
+  }
+
+  private void notAnswered(GroupReply reply, long now) {
     if (Attempts.answersProbe(reply.getSequence())) {
       if (attempts.endUnlessWorking(reply, now)) {
         isSent = false;
         tick(now);
       }
-    } else if (reply.getKind() == GroupReply.Kind.DONE
-        && (output instanceof byte[] || output instanceof HeldBytes)) {
-      var unused = attempts.succeeded(from, Replies.better(reply), now);
-      answer.complete(output);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
       fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP

@@ -397,7 +397,7 @@ public final class RequestRouter<T> implements RequestSender {
         changed.add(session);
       } else if (query != null) {
         Queries<T> queue = Objects.requireNonNull(queuesById.get(query.id));
-        query.received(from, reply.message(), reply.output(0), now);
+        query.received(from, reply, now);
         answered.add(queue);
       }
     }

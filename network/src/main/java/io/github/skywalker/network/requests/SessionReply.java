@@ -5,8 +5,8 @@ import io.github.skywalker.proto.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of consecutive single requests of a session, without their outputs. It becomes a
- * message only at a socket.
+ * The result of consecutive single requests of a session, or of a {@link CallRequest}, without
+ * their outputs. It becomes a message only at a socket.
  *
  * @param sequence the number of the first request
  * @param number the id of an opened session, or the instance in which the proposals were executed

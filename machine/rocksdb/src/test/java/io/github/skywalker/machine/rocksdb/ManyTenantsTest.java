@@ -151,15 +151,6 @@ class ManyTenantsTest {
             (count, failure) -> {
               long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunAt);
               slowestMillis.accumulateAndGet(millis, Math::max);
-              if (millis > 3000)
-                System.out.println(
-                    java.time.LocalTime.now()
-                        + " SLOW tenant-"
-                        + tenant
-                        + " "
-                        + millis
-                        + " "
-                        + failure);
               if (failure == null) {
                 counts.incrementAndGet(tenant);
               } else {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
@@ -14,7 +15,6 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
@@ -56,19 +56,19 @@ final class CallRequests {
     this.turns = new QueryTurns(results, resources.options().maxResultBytes(), attempts);
   }
 
-  void query(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+  void query(Requester from, CallRequest request, CatalogGroup row, Group group) {
     ReadConsistency consistency =
-        Enums.getIfPresent(ReadConsistency.class, request.getConsistency()).orNull();
+        Enums.getIfPresent(ReadConsistency.class, request.consistency()).orNull();
     if (consistency == null) {
       throw new IllegalArgumentException("the consistency of the query is unknown");
     }
     OptionalInt machine =
-        request.getKind() == GroupRequest.Kind.QUERY
+        request.kind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()
-            : OptionalInt.of(request.getMachine());
+            : OptionalInt.of(request.machine());
     CompletableFuture<?> answer;
     try {
-      byte[] question = request.getValue().toByteArray();
+      byte[] question = request.value().toByteArray();
       answer =
           turns.ask(from, request, group, consistency, group.reads().question(machine, question));
     } catch (NodeException absent) {
@@ -78,33 +78,34 @@ final class CallRequests {
   }
 
   void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group) {
-    answerLater(from, request, row, group, feeds.call(from, request, row, group, turns));
+    answerLater(
+        from, CallRequest.of(request), row, group, feeds.call(from, request, row, group, turns));
   }
 
   void callReceiver(Requester from, GroupRequest request, CatalogGroup row, Group group) {
-    answerLater(from, request, row, group, messages.serve(from, request, group));
+    answerLater(from, CallRequest.of(request), row, group, messages.serve(from, request, group));
   }
 
   void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group) {
     if (row.getId() != Catalog.GROUP) {
       throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
-    answerLater(from, request, row, group, creations.create(request, group));
+    answerLater(from, CallRequest.of(request), row, group, creations.create(request, group));
   }
 
   /** Sends an array or held bytes, and releases them. */
   private void answerQuery(
-      Requester to, GroupRequest request, CatalogGroup row, Group group, Object found) {
+      Requester to, CallRequest request, CatalogGroup row, Group group, Object found) {
     int length = found instanceof HeldBytes held ? held.length() : ((byte[]) found).length;
     // The answers of the library are bounded one by one, but a client can ask for many.
     Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
     if (length <= sender.maxOutputBytes) {
-      int best = nearest.find(request.getZone(), row, ResultSender.masterOf(group));
-      sender.send(to, best, Replies.to(request, GroupReply.Kind.DONE), List.of(answer));
+      int best = nearest.find(request.zone(), row, ResultSender.masterOf(group));
+      sender.send(to, best, request.done(), List.of(answer));
     } else {
       to.reply(
           Replies.refusal(
-              request,
+              request.message(),
               Status.TOO_LARGE,
               "an answer has at most "
                   + sender.maxOutputBytes
@@ -118,7 +119,7 @@ final class CallRequests {
 
   private void answerLater(
       Requester from,
-      GroupRequest request,
+      CallRequest request,
       CatalogGroup row,
       Group group,
       CompletableFuture<?> result) {
@@ -132,18 +133,18 @@ final class CallRequests {
               if (failure == null) {
                 answerQuery(from, request, row, group, found);
               } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
-                from.reply(targets.retry(request, row, String.valueOf(why.getMessage())));
+                from.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
               } else {
                 from.reply(
                     Replies.refusal(
-                        request,
+                        request.message(),
                         Status.CONFLICT,
                         failure instanceof Error
                             ? failure.toString()
                             : String.valueOf(failure.getMessage())));
               }
-              attempts.answered(request.getAttempt(), 1);
+              attempts.answered(request.attempt(), 1);
             });
-    attempts.begun(request.getAttempt(), 1);
+    attempts.begun(request.attempt(), 1);
   }
 }

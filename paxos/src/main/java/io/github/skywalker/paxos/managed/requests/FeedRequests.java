@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.feed.WatchServer;
@@ -72,7 +73,7 @@ public final class FeedRequests implements WatchedGroups {
     if (call.hasQuery()) {
       return turns.ask(
           from,
-          request,
+          CallRequest.of(request),
           group,
           ReadConsistency.valueOf(call.getQuery().getConsistency()),
           GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));

@@ -5,6 +5,7 @@ import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
@@ -133,6 +134,15 @@ final class NodeDestinations implements Destinations<Integer> {
     if (request.count() > 1 && (isTooLarge || !view.hasFormat4())) {
       request.divide().forEach(single -> send(node, single));
     } else if (node == self && !isTooLarge) {
+      ownRequests.add(last -> server.serve(local, request, last));
+    } else {
+      send(node, request.message());
+    }
+  }
+
+  @Override
+  public void send(Integer node, CallRequest request) {
+    if (node == self && request.isQuery() && request.value().size() <= maxValueBytes) {
       ownRequests.add(last -> server.serve(local, request, last));
     } else {
       send(node, request.message());

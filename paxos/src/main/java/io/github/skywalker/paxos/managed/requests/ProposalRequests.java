@@ -7,7 +7,6 @@ import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.Replies;
-import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.network.requests.SessionRequest;
@@ -174,11 +173,7 @@ final class ProposalRequests {
               },
               isBusy,
               null);
-      if (to instanceof LocalRequester local) {
-        local.reply(new Reply(reply, null, outputs));
-      } else {
-        sender.send(to, ResultSender.masterOf(group), reply.message(), outputs);
-      }
+      sender.send(to, ResultSender.masterOf(group), reply, outputs);
       next += outputs.size();
     }
   }

@@ -6,10 +6,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Reading;
-import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class QueryTurns {
    */
   CompletableFuture<Object> ask(
       Requester from,
-      GroupRequest request,
+      CallRequest request,
       Group group,
       ReadConsistency consistency,
       Supplier<Reading<byte[]>> query) {
@@ -88,14 +88,14 @@ final class QueryTurns {
 
     Turn(
         Requester from,
-        GroupRequest request,
+        CallRequest request,
         Group group,
         ReadConsistency consistency,
         Supplier<Reading<byte[]>> query) {
       this.from = from;
       this.sender = from.isClient() ? from.owner() : from;
-      this.id = request.getSession();
-      this.attempt = request.getAttempt();
+      this.id = request.id();
+      this.attempt = request.attempt();
       this.group = group;
       this.consistency = consistency;
       this.query = query;

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.requests;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
@@ -89,7 +90,10 @@ public final class RequestServer {
   private Handler handlerOf(GroupRequest.Kind kind) {
     return switch (kind) {
       case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL -> this::serveSession;
-      case QUERY, QUERY_MACHINE -> callInGroup(calls::query);
+      case QUERY, QUERY_MACHINE ->
+          callInGroup(
+              (from, request, row, group) ->
+                  calls.query(from, CallRequest.of(request), row, group));
       case FEED_CALL -> either(MessageRequests::isFor, calls::callReceiver, calls::callFeed);
       case CREATE_GROUP -> callInGroup(calls::createGroup);
       case FEED_POLL -> (from, request, refusal) -> feeds.watches.received(from, request);
@@ -111,6 +115,24 @@ public final class RequestServer {
   @NotInlined
   void serve(Requester from, GroupRequest request, LastRefusal refusal) {
     requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
+  }
+
+  /** Serves a query of this node. Only a query that cannot run now becomes a message. */
+  void serve(Requester from, CallRequest query, LastRefusal refusal) {
+    CatalogGroup row = targets.find(query.group(), true);
+    Group group = row == null ? null : view.local(row.getId());
+    if (row == null
+        || group == null
+        || !view.serves(row.getId())
+        || targets.isFutile(query.consistency(), row, group)) {
+      serve(from, query.message(), refusal);
+      return;
+    }
+    try {
+      calls.query(from, query, row, group);
+    } catch (IllegalArgumentException invalid) {
+      refuseInvalid(from, query.message(), invalid);
+    }
   }
 
   private void serveSession(Requester from, GroupRequest message, LastRefusal refusal) {
@@ -196,7 +218,7 @@ public final class RequestServer {
     Group group = view.local(row.getId());
     if (group == null || !view.serves(row.getId())) {
       refuse(from, targets.notServed(request, row, group), refusal);
-    } else if (targets.isFutile(request, row, group)) {
+    } else if (targets.isFutile(request.getConsistency(), row, group)) {
       String why = "node " + view.self() + " reaches no majority of " + GroupKey.of(request);
       refuse(from, targets.retry(request, row, why), refusal);
     } else {

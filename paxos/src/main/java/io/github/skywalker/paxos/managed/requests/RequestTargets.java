@@ -32,9 +32,8 @@ final class RequestTargets {
   }
 
   /** Whether a request would only take the places of other groups until its timeout. Rule Q10. */
-  boolean isFutile(GroupRequest request, CatalogGroup row, Group group) {
-    return !request.getConsistency().equals(ReadConsistency.LOCAL.name())
-        && lacksMajority(row, group);
+  boolean isFutile(String consistency, CatalogGroup row, Group group) {
+    return !consistency.equals(ReadConsistency.LOCAL.name()) && lacksMajority(row, group);
   }
 
   boolean lacksMajority(CatalogGroup row, Group group) {

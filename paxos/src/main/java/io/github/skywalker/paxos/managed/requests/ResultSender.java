@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.GroupReply;
@@ -34,12 +35,12 @@ final class ResultSender {
   }
 
   /** Sends a result, and names the node to which further requests of its kind should go. */
-  void send(
-      Requester to, int best, GroupReply.Builder reply, List<? extends @Nullable Object> outputs) {
+  void send(Requester to, int best, SessionReply result, List<? extends @Nullable Object> outputs) {
     if (to instanceof LocalRequester local) {
-      local.reply(new Reply(reply.build(), outputs));
+      local.reply(new Reply(result, null, outputs));
       return;
     }
+    GroupReply.Builder reply = result.message();
     if (best != view.self() && view.isUp(best)) {
       targets.name(reply, best);
     }
