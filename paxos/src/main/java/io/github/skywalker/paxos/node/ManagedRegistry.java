@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.node;
 
-import static io.github.skywalker.util.Tasks.call;
+import static io.github.skywalker.util.CheckedTasks.call;
 
 import com.google.common.util.concurrent.Futures;
 import io.github.skywalker.api.Catalog;

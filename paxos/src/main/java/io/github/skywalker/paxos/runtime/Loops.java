@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
-import static io.github.skywalker.util.Tasks.call;
+import static io.github.skywalker.util.CheckedTasks.call;
 
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Catalog;

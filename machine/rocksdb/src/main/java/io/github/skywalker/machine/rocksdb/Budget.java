@@ -144,7 +144,7 @@ final class Budget {
     this.commits = new CommitBudget(Math.min(MAX_DEFERRED_BYTES, memoryBytes / 8));
     repeat("check the free space", CompactionPlan.CHECK_MILLIS, this::checkSpace);
     repeat("commit old changes", COMMIT_CHECK_MILLIS, commits::commitOld);
-    repeat("count the tables", COUNT_MILLIS, places::countTables);
+    repeat("count the tables", COUNT_MILLIS, this::checkFiles);
   }
 
   /** Runs a task periodically until the engine closes. Logs the first of consecutive failures. */
@@ -196,6 +196,16 @@ final class Budget {
     if (worked > 0) {
       volumes.keySet().forEach(share -> share.compacted(worked));
     }
+  }
+
+  private void checkFiles() {
+    places.countTables();
+    databases.forEach(RocksFiles::adoptFileLimit);
+  }
+
+  /** Returns the tables that RocksDB keeps open with a limit of open files. */
+  static int openTables(int files) {
+    return files - 10;
   }
 
   private long maxBufferBytes() {
@@ -273,10 +283,11 @@ final class Budget {
       requireOpen();
       databases.add(database);
       int share = shareOfFiles(databases.size());
-      // A change writes a file in each database, so a share grows only in large steps.
-      if (share < filesPerDatabase || share >= 4 * filesPerDatabase) {
-        filesPerDatabase = share;
+      // A change writes a file in each large database, so a share grows only in large steps.
+      if (share >= filesPerDatabase && share < 4 * filesPerDatabase) {
+        return;
       }
+      filesPerDatabase = share;
     }
     databases.forEach(RocksFiles::adoptFileLimit);
   }

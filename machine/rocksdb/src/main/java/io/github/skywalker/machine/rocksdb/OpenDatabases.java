@@ -17,7 +17,7 @@ final class OpenDatabases {
   private static final int OWN_FILES = 7;
 
   /** The open tables of a database with the least share of files. */
-  private static final int LEAST_OPEN_TABLES = Budget.MIN_FILES_PER_DATABASE - 10;
+  private static final int LEAST_OPEN_TABLES = Budget.openTables(Budget.MIN_FILES_PER_DATABASE);
 
   /** On a full disk, no database can write its buffer, and each attempt takes time. */
   private static final int MAX_FAILURES = 3;

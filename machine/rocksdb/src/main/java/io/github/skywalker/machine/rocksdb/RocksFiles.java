@@ -157,10 +157,13 @@ final class RocksFiles {
     }
   }
 
-  /** Applies the present share of open files. After a failure, the next call tries again. */
+  /**
+   * Applies the present share of open files, if the database has so many tables that it matters. A
+   * change writes and syncs a file. After a failure, the next call tries again.
+   */
   void adoptFileLimit() {
     int limit = budget.filesPerDatabase();
-    if (limit != fileLimit) {
+    if (limit != fileLimit && tables() > Budget.openTables(Math.min(limit, fileLimit))) {
       fileLimit =
           guard.forBudget(
               "change its limit of open files",

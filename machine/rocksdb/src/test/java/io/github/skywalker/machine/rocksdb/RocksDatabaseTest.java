@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -197,6 +198,16 @@ class RocksDatabaseTest {
     readAll(first, keys);
 
     assertTrue(openTables() <= Budget.MIN_FILES_PER_DATABASE, () -> openTables() + " files");
+  }
+
+  @Test
+  void furtherDatabasesDoNotMakeASmallOneWriteItsOptionsAgain() throws IOException {
+    open(0);
+    Set<Path> files = Set.copyOf(MoreFiles.listFiles(directory.resolve("0")));
+    for (int number = 1; number < OPEN_FILES / Budget.MIN_FILES_PER_DATABASE; number++) {
+      open(number);
+    }
+    assertEquals(files, Set.copyOf(MoreFiles.listFiles(directory.resolve("0"))));
   }
 
   private void writeManyTables(int keys) throws Exception {

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks that can throw checked exceptions. */
-public final class Tasks {
-  private Tasks() {}
+public final class CheckedTasks {
+  private CheckedTasks() {}
 
   /** Runs a task on an executor. The future fails with the exception itself, without a wrapper. */
   public static <T extends @Nullable Object> CompletableFuture<T> call(
