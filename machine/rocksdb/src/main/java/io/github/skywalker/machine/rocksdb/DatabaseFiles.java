@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -37,17 +38,20 @@ final class DatabaseFiles {
     delete(sibling(".links"));
   }
 
-  /** Returns the instance of the last {@link #noteIdle}; 0 if the files may have changed since. */
-  long idleInstance() {
+  /**
+   * Returns the instance of the last {@link #noteIdle}; nothing if the files may have changed
+   * since.
+   */
+  OptionalLong idleInstance() {
     try {
-      return Files.exists(sibling(".rebuild")) ? 0 : IdleMark.read(directory);
+      return Files.exists(sibling(".rebuild")) ? OptionalLong.empty() : IdleMark.read(directory);
     } catch (IOException unreadable) {
       log.debug("{} is opened, because its mark cannot be read", this, unreadable);
-      return 0;
+      return OptionalLong.empty();
     }
   }
 
-  /** Notes the instance of the database, which has just been closed. */
+  /** Notes the instance of the database, which has just been opened or closed. */
   void noteIdle(long instance) {
     try {
       IdleMark.write(directory, instance);

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
 import java.io.IOException;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -57,18 +58,18 @@ final class DatabaseHandle {
   }
 
   /**
-   * Returns the handle of a directory. It opens RocksDB now, unless the database was closed for
-   * being idle, or is new while many others are open.
+   * Returns the handle of a directory. It opens RocksDB now, unless the database has an {@link
+   * IdleMark}, or is new while many others are open.
    */
   static DatabaseHandle of(DatabaseFiles files, OpenDatabases places) throws IOException {
-    long instance = files.idleInstance();
-    if (instance == 0 && !(places.hasMany() && files.isBlank())) {
+    OptionalLong instance = files.idleInstance();
+    if (instance.isEmpty() && !(places.hasMany() && files.isBlank())) {
       return opened(files, places, files::open);
     }
     files.prepare();
     DatabaseHandle handle = new DatabaseHandle(files, places);
-    handle.storedInstance = instance;
-    handle.isBlank = instance == 0;
+    handle.storedInstance = instance.orElse(0);
+    handle.isBlank = handle.storedInstance == 0;
     return handle;
   }
 
@@ -87,6 +88,7 @@ final class DatabaseHandle {
 
   private RocksFiles open(Opening opening, boolean isInstanceKnown) throws IOException {
     usedAt = System.nanoTime();
+    boolean isOneOfMany = places.hasMany();
     places.take(this);
     RocksFiles opened = null;
     try {
@@ -95,6 +97,9 @@ final class DatabaseHandle {
       if (isInstanceKnown && found != storedInstance) {
         throw new IOException(
             "it was closed at instance " + storedInstance + ", but its files have " + found);
+      }
+      if (isOneOfMany) { // Otherwise the next start opens it, and so finds damage at once.
+        files.noteIdle(found);
       }
       storedInstance = found;
       db = opened;
@@ -159,7 +164,7 @@ final class DatabaseHandle {
     }
   }
 
-  /** Returns RocksDB if it is open, or was open at {@link #close}; otherwise null. */
+  /** Returns RocksDB if it is open; otherwise null, or a closed one after {@link #close}. */
   @Nullable RocksFiles present() {
     return db;
   }
@@ -223,6 +228,9 @@ final class DatabaseHandle {
 
   /** Closes RocksDB for good, after its running calls. */
   void close() {
+    if (places.hasMany()) {
+      var unused = closeIfIdle(); // Leaves a mark.
+    }
     lock.lock();
     try {
       isClosed = true;

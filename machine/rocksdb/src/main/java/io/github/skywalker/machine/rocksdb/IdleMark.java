@@ -6,15 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file with the last instance of a closed database, so that a start need not open it. Its
- * checksum also covers the name and the size of RocksDB's manifest. Each opening begins a new
- * manifest, also in a release that does not know this file, and so ends its validity. For the same
- * reason it needs no sync.
+ * A file with the last instance in the tables of a database, so that a start need not open it. Its
+ * checksum also covers the name and the size of RocksDB's manifest. Each flush extends the
+ * manifest, and each opening begins a new one, also in a release that does not know this file. Both
+ * end its validity. For the same reason it needs no sync.
  */
 final class IdleMark {
   static final String FILE = "IDLE-AT";
@@ -28,15 +29,17 @@ final class IdleMark {
     Files.writeString(directory.resolve(FILE), line(directory, instance), ISO_8859_1);
   }
 
-  /** Returns the instance; 0 if there is no valid mark. */
-  static long read(Path directory) throws IOException {
+  /** Returns the instance; nothing if there is no valid mark. */
+  static OptionalLong read(Path directory) throws IOException {
     try {
       String text = Files.readString(directory.resolve(FILE), ISO_8859_1);
       Matcher found = LINE.matcher(text);
       long instance = found.matches() ? Long.parseLong(found.group(1)) : 0;
-      return text.equals(line(directory, instance)) ? instance : 0;
+      return text.equals(line(directory, instance))
+          ? OptionalLong.of(instance)
+          : OptionalLong.empty();
     } catch (NoSuchFileException missing) {
-      return 0; // The opening finds out whether RocksDB lacks a file too.
+      return OptionalLong.empty(); // The opening finds out whether RocksDB lacks a file too.
     }
   }
 

@@ -121,7 +121,7 @@ class FewPlacesTest {
       append(client, "a", "a");
       append(client, "b", "ab");
       append(client, "c", "abc");
-      awaitClosedDatabases();
+      awaitStoredRows(2);
       stop(2);
       append(client, "d", "abcd");
       start(2);
@@ -133,17 +133,21 @@ class FewPlacesTest {
       inAll(name -> CODECS.on(node.group(name)).query("", ReadConsistency.LINEARIZABLE))
           .forEach(row -> assertEquals("abcde", row));
     }
-    awaitClosedDatabases();
   }
 
-  /** Checkpoints open the databases, and wait for the budget of a busy node. */
-  private void awaitClosedDatabases() {
-    Await.slowly(60, "closed databases")
+  /** Checkpoints open and flush the databases, and wait for the budget of a busy node. */
+  private void awaitStoredRows(int index) {
+    Await.slowly(60, "databases with a mark")
         .until(
-            () ->
-                MoreFiles.listFiles(directory.resolve("node2/rocks")).stream()
-                    .filter(database -> Files.exists(database.resolve(IdleMark.FILE)))
-                    .count(),
+            () -> {
+              int marked = 0;
+              for (Path database :
+                  MoreFiles.listFiles(directory.resolve("node" + index + "/rocks"))) {
+                marked +=
+                    Files.isDirectory(database) && IdleMark.read(database).orElse(0) > 0 ? 1 : 0;
+              }
+              return marked;
+            },
             marks -> marks > NAMES.size() / 2);
   }
 }

@@ -128,6 +128,42 @@ class OpenDatabasesTest {
   }
 
   @Test
+  void aStartAfterAnOrderlyEndOpensOnlyTheLastFewDatabases() throws IOException {
+    writeAll();
+    databases.forEach(RocksDatabase::close);
+    stop();
+    start();
+
+    assertEquals(List.of(3), open());
+    assertEquals(12, databases.get(2).committedInstance());
+  }
+
+  @Test
+  void aStartAfterACrashOpensOnlyTheDatabasesWithNewTables() throws IOException {
+    writeAll();
+    assertEquals("0 at 10", read(0));
+    assertEquals("1 at 11", read(1));
+    write(0, 20);
+    write(1, 21);
+    databases.get(1).flush();
+    Path crashed = Files.createDirectory(directory.resolve("crashed"));
+    for (String name : List.of("db0", "db1")) {
+      Files.createDirectory(crashed.resolve(name));
+      for (Path file : MoreFiles.listFiles(directory.resolve(name))) {
+        Files.copy(file, crashed.resolve(name).resolve(file.getFileName()));
+      }
+    }
+    stop();
+    directory = crashed;
+    start();
+
+    assertEquals(List.of(1), open().stream().filter(number -> number < 2).toList());
+    assertEquals(10, databases.get(0).committedInstance());
+    assertEquals(21, databases.get(1).committedInstance());
+    assertEquals("0 at 10", read(0));
+  }
+
+  @Test
   void aChangedMarkDoesNotCount() throws IOException {
     writeAll();
     stop();
