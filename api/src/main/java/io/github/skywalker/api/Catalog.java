@@ -187,6 +187,15 @@ public interface Catalog {
         .toList();
   }
 
+  /**
+   * Returns a text of the library with the names of groups and the addresses of nodes, in place of
+   * the numbers that the cluster has chosen. The number of a group must follow the word "group".
+   * Unknown numbers stay.
+   */
+  default String withNames(String text) {
+    return text;
+  }
+
   /** Returns the name of a group, as this node knows it; empty if it knows no such group. */
   default Optional<String> nameOf(int group) {
     return layout().groups().stream()

@@ -42,10 +42,12 @@ public record Health(
    * @param groups the ids of the groups; empty for a warning about the node itself
    * @param reason for example "no majority of the members is available: node 2=db2:7001 is
    *     unreachable (Connection refused: db2/10.0.0.2:7001)"
+   * @param subject the groups in words, for example "groups 0-9, 12". Managed groups have their
+   *     names there. Lists only the first groups, if there are many; empty if there is none.
    */
-  public record Problem(SortedSet<Integer> groups, String reason) {
+  public record Problem(SortedSet<Integer> groups, String reason, String subject) {
 
-    /** The most ranges of groups in {@link #toString}. */
+    /** The most ranges of groups in {@link #subject}. */
     private static final int MAX_RANGES = 20;
 
     /** Copies the groups. */
@@ -53,21 +55,23 @@ public record Health(
       groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
     }
 
+    /** Creates a problem whose subject has the numbers of the groups. */
+    public Problem(SortedSet<Integer> groups, String reason) {
+      this(
+          groups,
+          reason,
+          groups.isEmpty() ? "" : (groups.size() == 1 ? "group " : "groups ") + ranges(groups));
+    }
+
     /** Returns a problem that concerns no particular group. */
     public static Problem ofNode(String reason) {
       return new Problem(new TreeSet<>(), reason);
     }
 
-    /**
-     * Returns the groups and the reason, for example "groups 0-9, 12: halted: ...". Names the first
-     * groups only, if there are many separate ones.
-     */
+    /** Returns the subject and the reason, for example "groups 0-9, 12: halted: ...". */
     @Override
     public String toString() {
-      if (groups.isEmpty()) {
-        return reason;
-      }
-      return (groups.size() == 1 ? "group " : "groups ") + ranges(groups) + ": " + reason;
+      return subject.isEmpty() ? reason : subject + ": " + reason;
     }
 
     private static String ranges(SortedSet<Integer> groups) {

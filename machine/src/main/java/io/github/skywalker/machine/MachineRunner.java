@@ -6,6 +6,7 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
@@ -15,8 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the present machines of a group: executes values and loads checkpoints in the order of the
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineRunner {
 
-  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
+  private static final LabelingLogger logger = new LabelingLogger(Applier.class);
 
   /**
    * A task that waits for an instance.

@@ -1,11 +1,10 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports a machine that overrides {@link StateMachine#wakeUp} and is never woken. The node cannot
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * another state. Thread: any.
  */
 public final class WakeUpCheck {
-  private static final Logger log = LoggerFactory.getLogger(WakeUpCheck.class);
+  private static final LabelingLogger log = new LabelingLogger(WakeUpCheck.class);
 
   /** Whether a class was checked. A node can have thousands of machines of one class. */
   private static final ClassValue<AtomicBoolean> CHECKED =

@@ -5,6 +5,7 @@ import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.util.LabelingLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,8 +14,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One end of a connection, from its handshake to its end. Any failure or violation of the protocol
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
-  private static final Logger log = LoggerFactory.getLogger(Connection.class);
+  private static final LabelingLogger log = new LabelingLogger(Connection.class);
 
   static final String UNEXPECTED_FRAME = "it sent an unexpected frame";
   static final String STALE_BOOT = "its boot count is lower than that of an earlier connection";

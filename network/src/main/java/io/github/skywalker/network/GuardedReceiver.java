@@ -3,8 +3,7 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.proto.Envelope;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.github.skywalker.util.LabelingLogger;
 
 /**
  * Passes messages and events to a receiver, until the network is closed. It logs the exceptions
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GuardedReceiver implements Receiver {
 
-  private static final Logger log = LoggerFactory.getLogger(GuardedReceiver.class);
+  private static final LabelingLogger log = new LabelingLogger(GuardedReceiver.class);
 
   private final Receiver receiver;
   private volatile boolean closed;

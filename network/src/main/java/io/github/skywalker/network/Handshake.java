@@ -6,19 +6,18 @@ import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.util.LabelingLogger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates and checks the first message in each direction of a connection. */
 final class Handshake {
 
-  private static final Logger log = LoggerFactory.getLogger(Handshake.class);
+  private static final LabelingLogger log = new LabelingLogger(Handshake.class);
 
   static final int OLDEST_VERSION = 1;
   static final int NEWEST_VERSION = 1;

@@ -1,9 +1,8 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.LabelingLogger;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the host name from which a node takes its address. In a container, it may exist only
@@ -11,7 +10,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OwnName {
 
-  private static final Logger log = LoggerFactory.getLogger(OwnName.class);
+  private static final LabelingLogger log = new LabelingLogger(OwnName.class);
 
   private static final long PAUSE_MILLIS = 250;
 

@@ -4,10 +4,9 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Another node: its addresses, the links to it, and the connections that it has opened. Thread:
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Peer {
 
-  private static final Logger log = LoggerFactory.getLogger(Peer.class);
+  private static final LabelingLogger log = new LabelingLogger(Peer.class);
 
   private final int nodeId;
   private final PeerAddresses addresses;

@@ -2,11 +2,10 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -15,7 +14,7 @@ import org.slf4j.event.Level;
  */
 final class Reporter {
 
-  private static final Logger log = LoggerFactory.getLogger(Reporter.class);
+  private static final LabelingLogger log = new LabelingLogger(Reporter.class);
 
   /**
    * The number of log lines that are remembered. It is limited because the lines contain text from

@@ -55,6 +55,8 @@ import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
@@ -73,8 +75,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node, which hosts the groups of one process. This class implements the {@link Node} interface:
@@ -86,16 +86,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class PaxosNode implements Node {
 
-  private static final Logger log = LoggerFactory.getLogger(PaxosNode.class);
+  private static final LabelingLogger log = new LabelingLogger(PaxosNode.class);
 
   /** The time for which {@link #close()} waits for code of the application. */
   private static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   /** The time to wait for code of the application after an {@code OutOfMemoryError}. */
   private static final Duration OUT_OF_MEMORY_TIMEOUT = Duration.ofSeconds(2);
-
-  /** Random ids have nine digits, so they differ from the ids that operators have assigned. */
-  private static final int LEAST_RANDOM_ID = 100_000_000;
 
   private static final Duration LONGEST_READ = Duration.ofDays(1);
 
@@ -171,7 +168,8 @@ public final class PaxosNode implements Node {
     int id =
         stored != 0
             ? stored
-            : new SplittableRandom(world.seed()).nextInt(LEAST_RANDOM_ID, 10 * LEAST_RANDOM_ID);
+            : new SplittableRandom(world.seed())
+                .nextInt(Labels.LEAST_RANDOM_NODE, 10 * Labels.LEAST_RANDOM_NODE);
     try {
       return options.withNodeId(id, () -> ownAddress(options.managed().orElseThrow()));
     } catch (UncheckedIOException failed) {
@@ -517,7 +515,7 @@ public final class PaxosNode implements Node {
 
   @Override
   public ClusterControl control() {
-    return GuardedControl.of(control, resources.loops().callbacks());
+    return GuardedControl.of(control, resources.loops().callbacks(), resources.labels());
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

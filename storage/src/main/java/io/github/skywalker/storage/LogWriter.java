@@ -2,6 +2,7 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -12,8 +13,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the log of all groups of a node. While one batch is written and synced, all further
@@ -47,7 +46,7 @@ public final class LogWriter implements AutoCloseable {
   /** The value of {@link #writingSince} while no batch is being written. */
   private static final long NOTHING = Long.MIN_VALUE;
 
-  private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
+  private static final LabelingLogger log = new LabelingLogger(LogWriter.class);
 
   /** Receives the result of an append. Exactly one of the methods is called, once. */
   public interface Completion {

@@ -12,6 +12,7 @@ import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Mirror;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes a selection of events to listeners and to subscribers of {@link Flow}. Immutable. */
 class SelectedFeed implements Feed {
-  private static final Logger log = LoggerFactory.getLogger(SelectedFeed.class);
+  private static final LabelingLogger log = new LabelingLogger(SelectedFeed.class);
 
   final RoutedFeeds feeds;
   private final Selection selection;

@@ -3,6 +3,7 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Interrupts;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
@@ -14,8 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the callbacks of a group, or of a shard of groups, in order. If one does not return when
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Callbacks {
 
-  private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
+  private static final LabelingLogger log = new LabelingLogger(RequestRouter.class);
 
   /** Calls that were added together. */
   private static final class Calls {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.WireText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ final class Proposal implements Runnable {
    *
    * @param timeout applies if the options have none
    */
+  /** Set before another thread gets the proposal. */
+  Labels labels = Labels.NONE;
+
   Proposal(
       GroupKey group,
       byte[] value,
@@ -76,7 +80,7 @@ final class Proposal implements Runnable {
   /** Passes a refusal to the callback, on the calling thread. Does nothing for null. */
   void reportIfRefused(@Nullable ProposeResult refusal) {
     if (refusal != null) {
-      Callbacks.call(() -> callback.done(refusal));
+      Callbacks.call(() -> callback.done(forUser(refusal)));
     }
   }
 
@@ -96,20 +100,20 @@ final class Proposal implements Runnable {
   /** Sets the result, unless the proposal has one. */
   void end(ProposeResult outcome) {
     if (result == null) {
-      result = outcome.status() == Status.OK ? outcome : read(outcome);
+      result = outcome.status() == Status.OK ? outcome : forUser(outcome);
       if (outcome.output() instanceof HeldBytes held) {
         held.retain(); // Until the callback.
       }
     }
   }
 
-  private static ProposeResult read(ProposeResult failed) {
+  private ProposeResult forUser(ProposeResult failed) {
     return new ProposeResult(
         failed.status(),
         failed.instance(),
         failed.output(),
         failed.master(),
-        WireText.read(failed.detail()));
+        labels.in(WireText.read(failed.detail())));
   }
 
   /** Whether the result leaves it open that a request on its way executes the proposal. */

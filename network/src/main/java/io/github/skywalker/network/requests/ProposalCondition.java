@@ -1,16 +1,15 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls a {@link ProposeOptions#condition}, and keeps its exceptions from the loop. Thread: any.
  */
 public record ProposalCondition(BooleanSupplier ofUser) implements BooleanSupplier {
-  private static final Logger log = LoggerFactory.getLogger(ProposalCondition.class);
+  private static final LabelingLogger log = new LabelingLogger(ProposalCondition.class);
 
   /** Returns the condition of a proposal; null if it has none. */
   public static @Nullable ProposalCondition of(ProposeOptions how) {

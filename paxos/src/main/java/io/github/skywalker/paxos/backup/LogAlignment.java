@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.messages.LogCut;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the copies in a backup agree on their messages while these keep flowing. It copies the
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 final class LogAlignment {
-  private static final Logger log = LoggerFactory.getLogger(LogAlignment.class);
+  private static final LabelingLogger log = new LabelingLogger(LogAlignment.class);
 
   /** The most rounds, if other groups end in each of them. */
   private static final int MAX_ROUNDS = 30;

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
@@ -21,8 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The catalog and its groups in a backup that is being written. Not thread-safe. */
 final class ManagedCopy {
@@ -32,7 +31,7 @@ final class ManagedCopy {
   /** The pause after the first round. It doubles with each round. */
   private static final long FIRST_PAUSE_MILLIS = 200;
 
-  private static final Logger log = LoggerFactory.getLogger(ManagedCopy.class);
+  private static final LabelingLogger log = new LabelingLogger(ManagedCopy.class);
 
   private final GroupCopier copier;
   private final CallClock clock;

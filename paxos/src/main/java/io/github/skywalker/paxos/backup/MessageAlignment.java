@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.managed.messages.MessageCut.Conflict;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the copies in a backup agree on the messages between their groups, by a {@link
@@ -37,7 +36,7 @@ final class MessageAlignment {
   /** Is well below the time for which a node keeps a checkpoint after a request. */
   private static final long RETAIN_NANOS = 10_000_000_000L;
 
-  private static final Logger log = LoggerFactory.getLogger(MessageAlignment.class);
+  private static final LabelingLogger log = new LabelingLogger(MessageAlignment.class);
 
   private final BackupSource source;
   private final CallClock clock;

@@ -4,13 +4,12 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An empty directory that a backup or a restore fills. If that fails, everything in the directory
@@ -21,7 +20,7 @@ final class TargetDirectory implements Closeable {
   /** Locked while the directory is filled, so that no node can use it. */
   private static final String LOCK = NodeDirectory.LOCK;
 
-  private static final Logger log = LoggerFactory.getLogger(TargetDirectory.class);
+  private static final LabelingLogger log = new LabelingLogger(TargetDirectory.class);
 
   private final Disk disk = new FileDisk();
   private final Path path;

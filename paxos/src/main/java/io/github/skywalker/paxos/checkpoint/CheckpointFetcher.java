@@ -19,14 +19,13 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches a checkpoint from another node for one group, when that node's log no longer holds the
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointFetcher {
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointFetcher.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointFetcher.class);
 
   /** After this many periods without a piece, the fetcher accepts an offer of another node. */
   private static final int MAX_SILENCE_OF_SENDER = 4;

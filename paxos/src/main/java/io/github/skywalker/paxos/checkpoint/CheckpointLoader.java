@@ -5,9 +5,8 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the machines of one group load the checkpoints that replace their state, and marks an
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: group loop, unless a method says otherwise.
  */
 public final class CheckpointLoader {
-  private static final Logger log = LoggerFactory.getLogger(CheckpointLoader.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointLoader.class);
 
   private final GroupContext context;
   private final GroupCheckpoints kept;

@@ -20,6 +20,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,8 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes the checkpoints of one group when they are due. The capture passes through the queue of the
@@ -51,7 +50,7 @@ public final class CheckpointScheduler {
 
   private static final Duration LONG_TIME = Duration.ofSeconds(1);
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointScheduler.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointScheduler.class);
 
   /** The built-in state at one instance. */
   private record Point(GroupImage image, OptionalInt lastChecksum) {}

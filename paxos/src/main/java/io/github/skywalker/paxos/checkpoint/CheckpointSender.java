@@ -15,6 +15,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,8 +23,6 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the checkpoints of one group to nodes that need instances which this node has deleted from
@@ -37,7 +36,7 @@ public final class CheckpointSender {
   /** The files of a transfer up to this number are the manifest and the list of immutable files. */
   public static final int LAST_LIST = 1;
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointSender.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointSender.class);
 
   /**
    * The manifest of the checkpoint that was sent last. Cached, so that it is not read for each

@@ -1,14 +1,13 @@
 package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The disk space that the checkpoints of one group need next, and the space that they can give up.
@@ -20,7 +19,7 @@ public final class CheckpointSpace {
   private static final long SMALL_COPY_BYTES = 64 << 10;
   private static final long FEW_LINKED_BYTES = 1 << 20;
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointSpace.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointSpace.class);
 
   private final GroupCheckpoints kept;
   private final CheckpointPins inUse;

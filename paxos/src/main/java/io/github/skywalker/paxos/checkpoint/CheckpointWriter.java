@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one checkpoint. Each machine is written in a task of its own, so that checkpoints of other
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CheckpointWriter {
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointWriter.class);
+  private static final LabelingLogger log = new LabelingLogger(CheckpointWriter.class);
 
   /** Receives the result. Either {@code written} or {@code failed} is called, once. */
   interface Listener {

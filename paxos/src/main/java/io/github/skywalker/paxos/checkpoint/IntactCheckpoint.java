@@ -11,14 +11,13 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the checkpoint from which a replica starts. A checkpoint that is damaged, or contains a
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class IntactCheckpoint {
 
-  private static final Logger log = LoggerFactory.getLogger(IntactCheckpoint.class);
+  private static final LabelingLogger log = new LabelingLogger(IntactCheckpoint.class);
 
   /**
    * The checkpoint of the start.

@@ -6,13 +6,12 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the part of one group's log that its durable checkpoints cover (Rule C3). Each checkpoint
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogCleaner {
 
-  private static final Logger logger = LoggerFactory.getLogger(LogCleaner.class);
+  private static final LabelingLogger logger = new LabelingLogger(LogCleaner.class);
 
   private final GroupOptions options;
   private final GroupCheckpoints checkpoints;

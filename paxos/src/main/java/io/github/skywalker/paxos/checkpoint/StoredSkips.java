@@ -4,13 +4,12 @@ import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The file with the skipped commands of a group. It repeats decisions that are in the log. */
 public final class StoredSkips {
-  private static final Logger log = LoggerFactory.getLogger(StoredSkips.class);
+  private static final LabelingLogger log = new LabelingLogger(StoredSkips.class);
 
   private StoredSkips() {}
 

@@ -16,6 +16,7 @@ import io.github.skywalker.proto.UpgradeAnswer;
 import io.github.skywalker.proto.UpgradeStep;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finalizes the upgrade of a cluster to a newer format. One node asks all others in three steps,
@@ -68,7 +67,7 @@ public final class FormatUpgrade {
 
   private static final long MAX_PAUSE_NANOS = 3_600_000_000_000L;
 
-  private static final Logger log = LoggerFactory.getLogger(FormatUpgrade.class);
+  private static final LabelingLogger log = new LabelingLogger(FormatUpgrade.class);
 
   private final Member self;
   private final NodeDirectory directory;

@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -13,8 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Halts this node when another one has found that its data directory lacks votes. Rules S3, S5.
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnExclusion {
 
-  private static final Logger log = LoggerFactory.getLogger(OwnExclusion.class);
+  private static final LabelingLogger log = new LabelingLogger(OwnExclusion.class);
 
   private final int self;
   private final Path path;

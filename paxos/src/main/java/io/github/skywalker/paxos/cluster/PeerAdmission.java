@@ -14,6 +14,7 @@ import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.PeerRecord;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,8 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which process is admitted with a node id (Rules S1, S2). Each start of a node has a
@@ -60,7 +59,7 @@ public final class PeerAdmission implements Admission {
   private static final Set<RefusalKind> EXCLUSIONS =
       Set.of(RefusalKind.OTHER_DIRECTORY, RefusalKind.LATER_START, RefusalKind.LOG_TOO_SHORT);
 
-  private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
+  private static final LabelingLogger log = new LabelingLogger(PeerAdmission.class);
 
   /** The process that was admitted last with a node id, as it has introduced itself. */
   private record Running(StartRecord start) {

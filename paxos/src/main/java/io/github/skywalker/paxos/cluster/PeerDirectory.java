@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,8 +30,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The nodes that are connected to this one, and the newest memberships that they have reported. It
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerDirectory {
 
-  private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
+  private static final LabelingLogger log = new LabelingLogger(PeerDirectory.class);
 
   /** The most groups about which one call of {@link #askForLost} asks other nodes. */
   private static final int MAX_ASKED = 100;

@@ -14,12 +14,11 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state that a restored or recovered group begins with: a checkpoint, and the values after it.
@@ -39,7 +38,7 @@ public record SavedGroup(
     Values values,
     long valueBytes) {
 
-  private static final Logger log = LoggerFactory.getLogger(SavedGroup.class);
+  private static final LabelingLogger log = new LabelingLogger(SavedGroup.class);
 
   /** Reads the value of an instance from {@link #firstValue} to {@link #upTo}. */
   public interface Values {

@@ -13,6 +13,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +22,6 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a stopped node, for a recovery or a replay. Changes nothing in it. Records
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SurvivingNode implements Closeable {
 
-  private static final Logger log = LoggerFactory.getLogger(SurvivingNode.class);
+  private static final LabelingLogger log = new LabelingLogger(SurvivingNode.class);
 
   private final OfflineLog node;
   private final OfflineRecords records;

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StateDigests;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.Version;
@@ -25,8 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the states of the machines of this node with those of other nodes, for all groups.
@@ -49,7 +48,7 @@ public final class StateComparison {
   /** The number of groups that one line of the log names. */
   private static final int MAX_NAMED = 10;
 
-  private static final Logger log = LoggerFactory.getLogger(StateComparison.class);
+  private static final LabelingLogger log = new LabelingLogger(StateComparison.class);
 
   /**
    * The state of one group on this node.

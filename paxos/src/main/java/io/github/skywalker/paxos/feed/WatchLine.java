@@ -14,6 +14,7 @@ import io.github.skywalker.proto.FeedResults.Result;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,8 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The watches of one subscriber at this node. Events are read only while a poll waits, so a slow
@@ -41,7 +40,7 @@ final class WatchLine {
   /** Under a policy, a subscriber of a type lists its groups again after this many ticks. */
   private static final int LISTING_TICKS = 10;
 
-  private static final Logger log = LoggerFactory.getLogger(WatchLine.class);
+  private static final LabelingLogger log = new LabelingLogger(WatchLine.class);
 
   final long id;
   private final WatchServer server;

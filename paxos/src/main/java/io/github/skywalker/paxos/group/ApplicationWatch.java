@@ -8,10 +8,9 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.time.Duration;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects slow user code of one group. It reports machines and callbacks that do not return. If the
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ApplicationWatch {
 
-  private static final Logger log = LoggerFactory.getLogger(ApplicationWatch.class);
+  private static final LabelingLogger log = new LabelingLogger(ApplicationWatch.class);
 
   /** A call that takes longer than this is reported; a master that lags for longer hands over. */
   private static final long MAX_DELAY_NANOS = 1_000_000_000;

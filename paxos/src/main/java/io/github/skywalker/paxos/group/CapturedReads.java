@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The reads of one group whose state is captured. They are answered one at a time. A read that
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * failure. Rule R7. Thread: any.
  */
 final class CapturedReads {
-  private static final Logger log = LoggerFactory.getLogger(CapturedReads.class);
+  private static final LabelingLogger log = new LabelingLogger(CapturedReads.class);
 
   /** A read with its captured state. */
   record Job(PendingRead read, Reading<?> reading) {

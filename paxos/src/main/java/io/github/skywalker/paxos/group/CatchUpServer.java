@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends chosen values to nodes that lack them: those that a replica holds in memory, and older ones
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any. The streams are guarded by this object.
  */
 public final class CatchUpServer {
-  private static final Logger log = LoggerFactory.getLogger(CatchUpServer.class);
+  private static final LabelingLogger log = new LabelingLogger(CatchUpServer.class);
 
   /** The most that a value adds to a message in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 8;

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The calls of an operator for a group whose replicas disagree: describes the difference, and names
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any for the calls, which run on the group loop.
  */
 public final class Disputes {
-  private static final Logger log = LoggerFactory.getLogger(Disputes.class);
+  private static final LabelingLogger log = new LabelingLogger(Disputes.class);
 
   private final GroupContext context;
   private final LifeLoop life;

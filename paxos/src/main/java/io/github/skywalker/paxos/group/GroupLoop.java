@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -22,8 +23,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of one group: steps the group's replica, and carries out the result of each step.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupLoop implements PeerEvents.Subscriber {
 
-  private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
+  private static final LabelingLogger log = new LabelingLogger(GroupLoop.class);
 
   private final int node;
   private final GroupOptions options;

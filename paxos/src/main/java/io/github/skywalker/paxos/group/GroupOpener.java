@@ -26,6 +26,7 @@ import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.util.List;
@@ -33,8 +34,6 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens one group from the log and the checkpoints of the node. Values that are known to be chosen
@@ -58,7 +57,7 @@ public final class GroupOpener {
   /** Groups with the same founders share one object, which stays in the processor's cache. */
   private static final Interner<Membership> FOUNDERS = Interners.newWeakInterner();
 
-  private static final Logger log = LoggerFactory.getLogger(GroupOpener.class);
+  private static final LabelingLogger log = new LabelingLogger(GroupOpener.class);
 
   private final GroupOptions group;
   private final NodeOptions node;

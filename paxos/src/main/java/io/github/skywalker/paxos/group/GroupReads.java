@@ -449,7 +449,8 @@ public final class GroupReads {
   }
 
   private NodeException failure(Status status, String detail) {
-    return new NodeException(status, "A read in group " + context.options().id() + ": " + detail);
+    return new NodeException(
+        status, context.labels().in("A read in group " + context.options().id() + ": " + detail));
   }
 
   /** Returns for how long the present function has blocked the machines; 0 if none runs. */

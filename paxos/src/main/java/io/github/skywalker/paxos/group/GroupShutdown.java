@@ -7,13 +7,12 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends a group on this node: halts, stops or removes it, and answers the requests that wait.
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any.
  */
 public final class GroupShutdown {
-  private static final Logger log = LoggerFactory.getLogger(GroupShutdown.class);
+  private static final LabelingLogger log = new LabelingLogger(GroupShutdown.class);
 
   private final ReplicaParts parts;
   private final GroupLoop groupLoop;

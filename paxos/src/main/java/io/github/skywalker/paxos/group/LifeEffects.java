@@ -7,10 +7,9 @@ import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the effects of the life of a replica. {@link RebuildSteps} does those that change its
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LifeEffects implements LifeEffect.Handler {
 
-  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
+  private static final LabelingLogger log = new LabelingLogger(LifeLoop.class);
 
   private final GroupContext context;
   private final int group;

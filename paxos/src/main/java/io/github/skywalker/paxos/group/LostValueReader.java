@@ -3,14 +3,13 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads chosen values that follow the damaged part of a log. The group first learns the lost values
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LostValueReader {
 
-  private static final Logger log = LoggerFactory.getLogger(LostValueReader.class);
+  private static final LabelingLogger log = new LabelingLogger(LostValueReader.class);
 
   /** The size at which a piece ends. */
   private static final long MAX_PIECE_BYTES = 1 << 20;

@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.ProcessShortage;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the results of the user's machines to the callbacks of the proposals, and their failures
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineResults implements ApplyListener {
 
-  private static final Logger log = LoggerFactory.getLogger(MachineResults.class);
+  private static final LabelingLogger log = new LabelingLogger(MachineResults.class);
 
   private final GroupOptions options;
   private final ReplicaStatus status;

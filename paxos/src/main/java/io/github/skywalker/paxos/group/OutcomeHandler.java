@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
@@ -30,8 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the outcomes of a group's steps. Decided values go to the machines. Other outcomes go
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutcomeHandler implements Outcome.Handler {
 
-  private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
+  private static final LabelingLogger log = new LabelingLogger(OutcomeHandler.class);
 
   private static final String MASTER_LISTENER = "master listener";
 
@@ -356,7 +355,7 @@ final class OutcomeHandler implements Outcome.Handler {
     tell(
         "group listener",
         options.groupListeners(),
-        listener -> listener.halted(options.id(), reason));
+        listener -> listener.halted(options.id(), parts.context().labels().in(reason)));
   }
 
   /** Calls the listeners of one kind: those of users after all earlier values are applied. */

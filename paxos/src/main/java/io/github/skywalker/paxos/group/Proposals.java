@@ -25,6 +25,7 @@ import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.Interrupts;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RoomWaiters;
@@ -36,8 +37,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The proposals of users in one group: a queue that the group loop takes them from, and the
@@ -48,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Proposals {
 
-  private static final Logger log = LoggerFactory.getLogger(Proposals.class);
+  private static final LabelingLogger log = new LabelingLogger(Proposals.class);
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final int node;
   private final GroupOptions options;
   private final Clock clock;
+  private final Labels labels;
 
   private final LogStore store;
   private final long openedAt;
@@ -55,6 +57,7 @@ public final class ReadOnlyGroup implements GroupMembers {
     this.node = context.node();
     this.options = context.options();
     this.clock = context.clock();
+    this.labels = context.labels();
 
     this.store = parts.services().resources().storage().log();
     this.openedAt = clock.nanos();
@@ -260,7 +263,7 @@ public final class ReadOnlyGroup implements GroupMembers {
         newestCheckpoint(),
         Math.max(0, now.chosenUpTo() - deletedUpTo()),
         Optional.ofNullable(checkpointing == null ? null : checkpointing.fetching().progress()),
-        Optional.ofNullable(now.haltReason()),
+        Optional.ofNullable(now.haltReason()).map(labels::in),
         watch.blocked(),
         Version.CURRENT,
         life.state(),

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -26,8 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the steps of a rebuild on the disk and the machines, and reports their results to the
@@ -39,7 +38,7 @@ final class RebuildSteps {
 
   private static final long STORE_PAUSE_NANOS = 10_000_000_000L;
 
-  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
+  private static final LabelingLogger log = new LabelingLogger(LifeLoop.class);
 
   private final GroupContext context;
   private final int group;

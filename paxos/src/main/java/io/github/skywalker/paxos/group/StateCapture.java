@@ -7,6 +7,7 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Captures the states of the machines of one group when a comparison with other nodes is due: after
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StateCapture {
 
-  private static final Logger log = LoggerFactory.getLogger(StateCapture.class);
+  private static final LabelingLogger log = new LabelingLogger(StateCapture.class);
 
   private final GroupOptions options;
   private final StateComparison comparison;

@@ -6,13 +6,12 @@ import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The file with the {@link DisputeState} of a replica. Thread: one that may block. */
 final class StoredDispute {
-  private static final Logger log = LoggerFactory.getLogger(StoredDispute.class);
+  private static final LabelingLogger log = new LabelingLogger(StoredDispute.class);
 
   private StoredDispute() {}
 

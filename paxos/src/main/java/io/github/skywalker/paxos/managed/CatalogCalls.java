@@ -306,6 +306,11 @@ final class CatalogCalls implements Catalog {
   }
 
   @Override
+  public String withNames(String text) {
+    return view.labels().in(text);
+  }
+
+  @Override
   public Optional<String> nameOf(int group) {
     return Optional.ofNullable(view.catalog().group(group)).map(CatalogGroup::getName);
   }

@@ -25,6 +25,7 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -43,8 +44,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
@@ -85,7 +84,7 @@ final class Joining {
           + "). If the cluster is new, run"
           + " \"skywalker init\" once";
 
-  private static final Logger log = LoggerFactory.getLogger(Joining.class);
+  private static final LabelingLogger log = new LabelingLogger(Joining.class);
 
   private final NodeResources resources;
   private final JoinAddresses addresses;

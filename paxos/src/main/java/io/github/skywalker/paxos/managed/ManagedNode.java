@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.controllers.replicas.LocalReplicas;
 import io.github.skywalker.paxos.controllers.replicas.OpenFailures;
 import io.github.skywalker.paxos.controllers.replicas.ReplicaRemoval;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogLabels;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -82,6 +83,7 @@ public final class ManagedNode {
         new CatalogMachine(
             resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
     ClusterView view = new ClusterView(resources, machine::state, groups, peers, grants);
+    resources.labels().use(new CatalogLabels(machine::state));
     groups.use(new FactsInCatalog(view));
 
     NearestReplicas nearest = new NearestReplicas(view, links);

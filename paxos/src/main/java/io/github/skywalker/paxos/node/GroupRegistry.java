@@ -125,7 +125,9 @@ public final class GroupRegistry {
 
   /** Returns the error message for a group that is not open. */
   public String notOpen(int group) {
-    return ProposalCheck.notOpen(options.self().nodeId(), group, false).detail();
+    return resources
+        .labels()
+        .in(ProposalCheck.notOpen(options.self().nodeId(), group, false).detail());
   }
 
   /* Opening. */

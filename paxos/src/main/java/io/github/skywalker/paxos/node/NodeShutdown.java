@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.StuckThreads;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes a node. {@link #begin} closes its stages, one after the other. {@link #await} waits for
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeShutdown {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
+  private static final LabelingLogger log = new LabelingLogger(NodeShutdown.class);
 
   /** The time for the remaining steps after the node has ceased to wait for application code. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -122,13 +122,7 @@ final class CatalogEffects {
         layout.nodes().stream()
             .filter(host -> Names.isNamed(host.member(), target))
             .min(Comparator.comparing(host -> host.state() == Layout.State.LOST))
-            .orElseThrow(
-                () ->
-                    new NodeException(
-                        Status.INVALID_NODE,
-                        "The cluster has no node "
-                            + target
-                            + ". \"zones\" lists the ids and addresses of its nodes"));
+            .orElseThrow(() -> Names.unknownNode(target));
     if (found.state() == Layout.State.LOST) {
       throw new NodeException(
           Status.CONFLICT,

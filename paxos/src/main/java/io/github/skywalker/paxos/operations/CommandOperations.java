@@ -8,6 +8,7 @@ import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -153,7 +154,7 @@ final class CommandOperations {
       return "The machine has failed outside a command. Remove the cause, or correct the machine.";
     }
     String words =
-        failure.text("group")
+        Labels.argument(RowLabels.cell(failure, "group"), failure.number("group"))
             + " "
             + failure.text("instance")
             + " "

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -190,6 +191,8 @@ public final class LayoutRows {
         .filter(
             group ->
                 group.name().toLowerCase(Locale.ROOT).contains(part)
+                    || (group.id() == Catalog.GROUP
+                        && List.of("catalog", Labels.CATALOG_NAME).contains(part))
                     || part.equals(Integer.toString(group.id())));
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.operations;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -93,7 +94,7 @@ final class LayoutViews {
   }
 
   static String name(Row group) {
-    return group.is("group", Catalog.GROUP) ? "(catalog)" : group.text("name");
+    return group.is("group", Catalog.GROUP) ? Labels.CATALOG_NAME : group.text("name");
   }
 
   private static String member(Row group, int position) {

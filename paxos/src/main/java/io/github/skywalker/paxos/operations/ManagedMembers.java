@@ -195,7 +195,7 @@ final class ManagedMembers {
     rows.stream().filter(row -> !Operation.isOk(row)).forEach(row -> row.with("awaits", "moves"));
     List<String> notes = new ArrayList<>(new LayoutRows(layout).notes());
     if (leaving != 0 && host(leaving).isEmpty()) {
-      notes.add("The cluster has no node " + leaving + ". \"zones\" lists the ids of its nodes.");
+      notes.add(Names.unknownNode(Integer.toString(leaving)).getMessage() + ".");
     }
     if (joining != null
         && resizes

@@ -3,18 +3,20 @@ package io.github.skywalker.paxos.operations;
 import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the numbers of the groups and nodes that an operator has named. Thread: any. */
+/** Converts between the words of an operator and the numbers of groups and nodes. Thread: any. */
 public final class Names {
 
   private Names() {}
@@ -50,6 +52,7 @@ public final class Names {
     return catalog
         .flatMap(all -> all.layout().group(word))
         .map(Layout.Group::id)
+        .or(() -> catalog.filter(all -> word.equals(Labels.CATALOG_NAME)).map(all -> Catalog.GROUP))
         .or(() -> isNumber ? Optional.ofNullable(id) : Optional.empty())
         .orElseThrow(
             () ->
@@ -81,13 +84,7 @@ public final class Names {
     return Stream.concat(managed, node.control().nodes().stream())
         .filter(member -> isNamed(member, word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new NodeException(
-                    Status.INVALID_NODE,
-                    "The cluster has no node "
-                        + word
-                        + ". \"status\" lists the addresses of its nodes"))
+        .orElseThrow(() -> unknownNode(word))
         .nodeId();
   }
 
@@ -98,5 +95,65 @@ public final class Names {
     }
     Address address = Address.parse(word);
     return address.port() == node.port() && address.host().equalsIgnoreCase(node.host());
+  }
+
+  /** Returns the error for an id or an address that no node has. */
+  public static NodeException unknownNode(String word) {
+    return new NodeException(
+        Status.INVALID_NODE,
+        "The cluster has no node "
+            + word
+            + ". \"status\" lists the ids and addresses of its nodes");
+  }
+
+  /**
+   * Returns a resolved request, unless it has an id that a managed cluster does not know. A static
+   * node knows only the members of its own groups. A change of members can be repeated, so its node
+   * may be gone.
+   */
+  static Request requireKnown(Request request, Node door) {
+    boolean hasId =
+        request.argument(Parameter.ID).isPresent() && !request.operation().changesMembers();
+    for (int id : List.of(request.node(), hasId ? request.number(Parameter.ID) : 0)) {
+      if (id != 0
+          && LayoutRows.catalogOf(door).isPresent()
+          && knownNodes(door).noneMatch(member -> member.nodeId() == id)
+          && door.groups().contains(Catalog.GROUP)) {
+        throw unknownNode(Integer.toString(id));
+      }
+    }
+    return request;
+  }
+
+  private static Stream<Member> knownNodes(Node node) {
+    return Stream.concat(
+        node.control().nodes().stream(),
+        Stream.of(node.control().catalog())
+            .flatMap(catalog -> catalog.overview().nodes().stream())
+            .map(Layout.Host::member));
+  }
+
+  /** Returns the arguments of a request for the log, with the name of its group. */
+  static String words(Request request, Node node) {
+    List<String> words = new ArrayList<>(request.arguments());
+    for (int i = 0; i < words.size(); i++) {
+      Integer id = Ints.tryParse(words.get(i));
+      if (id != null && request.operation().parameters().get(i).name().equals("group")) {
+        words.set(
+            i,
+            LayoutRows.catalogOf(node)
+                .flatMap(catalog -> RowLabels.nameOf(id, catalog))
+                .orElse(words.get(i)));
+      }
+    }
+    return String.join(" ", words);
+  }
+
+  /** Returns the refusal of an operation with the names and addresses that a node knows. */
+  static Throwable in(Throwable failure, Node node) {
+    ControlResult refusal = ControlResult.ofFailure(failure);
+    String detail = refusal.detail();
+    String labeled = LayoutRows.catalogOf(node).map(all -> all.withNames(detail)).orElse(detail);
+    return labeled.equals(detail) ? failure : new NodeException(refusal.status(), labeled);
   }
 }

@@ -27,7 +27,7 @@ public final class NodeProgress {
   public static String catchingUp(int node, List<Row> report) {
     long applied = report.stream().mapToLong(row -> row.number("appliedUpTo")).sum();
     return "node "
-        + node
+        + report.stream().findAny().map(row -> RowLabels.cell(row, "node")).orElse("" + node)
         + " is catching up: "
         + applied
         + " instances applied in "
@@ -35,7 +35,7 @@ public final class NodeProgress {
         + " groups"
         + report.stream()
             .filter(row -> row.has("fetchingFrom"))
-            .map(row -> "; group " + row.number("group") + " " + Views.fetching(row))
+            .map(row -> "; group " + RowLabels.word(row, "group") + " " + Views.fetching(row))
             .collect(Collectors.joining());
   }
 

@@ -37,6 +37,7 @@ public final class Operation {
   private String warning = "";
   private boolean needsCatalog;
   private boolean needsFullNode;
+  private boolean changesMembers;
   private boolean drains;
   private boolean saves;
   private @Nullable Operation preview;
@@ -103,6 +104,15 @@ public final class Operation {
   Operation onFullNodes() {
     needsFullNode = true;
     return this;
+  }
+
+  Operation changingMembers() {
+    changesMembers = true;
+    return this;
+  }
+
+  boolean changesMembers() {
+    return changesMembers;
   }
 
   Operation draining() {
@@ -237,5 +247,19 @@ public final class Operation {
 
   BiFunction<Request, List<Row>, String> complaint() {
     return complaint;
+  }
+
+  /**
+   * Checks the arguments of a request.
+   *
+   * @throws IllegalArgumentException if one is missing or invalid
+   */
+  public void check(List<String> arguments) {
+    if (!accepts(arguments.size())) {
+      throw new IllegalArgumentException("Usage: " + usage());
+    }
+    for (int i = 0; i < arguments.size(); i++) {
+      parameters.get(i).check().accept(arguments.get(i));
+    }
   }
 }

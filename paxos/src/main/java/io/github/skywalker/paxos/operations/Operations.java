@@ -504,6 +504,7 @@ public final class Operations {
     return changes(
             name, help, (node, request) -> Effects.changeMembers(node, change.apply(request)))
         .onFullNodes()
+        .changingMembers()
         .shows("group", "status", "version", "detail")
         .complains(
             (request, rows) -> "Some groups were not changed. It is safe to repeat the command.\n");

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An operation with valid arguments.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Request(Operation operation, List<String> arguments, int node) {
 
-  private static final Logger log = LoggerFactory.getLogger(Request.class);
+  private static final LabelingLogger log = new LabelingLogger(Request.class);
 
   /**
    * Checks the arguments.
@@ -36,12 +35,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
    */
   public Request {
     arguments = List.copyOf(arguments);
-    if (!operation.accepts(arguments.size())) {
-      throw new IllegalArgumentException("Usage: " + operation.usage());
-    }
-    for (int i = 0; i < arguments.size(); i++) {
-      operation.parameters().get(i).check().accept(arguments.get(i));
-    }
+    operation.check(arguments);
     if (node < 0 || (node == 0 && operation.scope() == Operation.Scope.NAMED_NODE)) {
       throw new IllegalArgumentException(
           operation.name() + " needs the id of the node that runs it");
@@ -119,7 +113,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
             log.info(
                 "Node {}: an operator has requested \"{}\": {}",
                 host.self().nodeId(),
-                String.join(" ", operation.name(), String.join(" ", arguments)).strip(),
+                String.join(" ", operation.name(), Names.words(this, host)).strip(),
                 failure != null
                     ? reason(failure)
                     : done.stream().allMatch(Operation::isOk) ? "done" : "refused"));
@@ -128,7 +122,10 @@ public record Request(Operation operation, List<String> arguments, int node) {
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */
   public CompletableFuture<Report> runThrough(Node door) {
     // Other nodes get numbers, which all versions accept.
-    return completedFuture(this).thenCompose(request -> Names.resolve(request, door).pass(door));
+    return completedFuture(this)
+        .thenCompose(request -> Names.requireKnown(Names.resolve(request, door), door).pass(door))
+        .thenApply(report -> RowLabels.add(report, operation, door))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Names.in(failure, door)));
   }
 
   private CompletableFuture<Report> pass(Node door) {

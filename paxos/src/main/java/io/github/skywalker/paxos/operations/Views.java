@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.operations;
 
+import static io.github.skywalker.paxos.operations.RowLabels.cell;
+
 import com.google.common.collect.ObjectArrays;
 import io.github.skywalker.api.Member;
 import java.util.ArrayList;
@@ -36,7 +38,11 @@ final class Views {
                 .map(column -> column.equals("detail") ? "" : column.replaceFirst(".*:", ""))
                 .toArray(String[]::new));
     List<String> fields = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
-    rows.forEach(row -> table.add(fields.stream().map(row::text).toArray()));
+    boolean hasAddress = fields.contains("address");
+    for (Row row : rows) {
+      table.add(
+          fields.stream().map(field -> hasAddress ? row.text(field) : cell(row, field)).toArray());
+    }
     return table.toString();
   }
 
@@ -79,7 +85,7 @@ final class Views {
     TextTable table = new TextTable("group", "master", "address", "version");
     for (Row row : rows) {
       table.add(
-          row.text("group"),
+          cell(row, "group"),
           row.has("master") ? "node " + row.text("master") : "none yet",
           withoutId(row.text("address")),
           row.text("version"));
@@ -91,8 +97,8 @@ final class Views {
     TextTable table = new TextTable("group", "node", "checkpoint", "");
     for (Row row : rows) {
       table.add(
-          row.text("group"),
-          row.text("node"),
+          cell(row, "group"),
+          cell(row, "node"),
           row.has("checkpoint") ? row.text("checkpoint") : "none",
           row.text("failed"));
     }
@@ -118,7 +124,8 @@ final class Views {
             row ->
                 FIELD
                         .matcher(pattern)
-                        .replaceAll(field -> Matcher.quoteReplacement(row.text(field.group(1))))
+                        .replaceAll(
+                            field -> Matcher.quoteReplacement(RowLabels.word(row, field.group(1))))
                     + "\n")
         .collect(Collectors.joining());
   }
@@ -173,8 +180,8 @@ final class Views {
     for (Row row : rows.stream().sorted(order).toList()) {
       long applied = row.number("appliedUpTo");
       table.add(
-          row.number("group"),
-          row.number("node"),
+          cell(row, "group"),
+          cell(row, "node"),
           role(row),
           row.number("chosenUpTo"),
           applied,
@@ -204,8 +211,8 @@ final class Views {
     return row.has("fetchingFrom")
         ? String.format(
             Locale.ROOT,
-            "fetches a checkpoint from node %d: %d of %d KiB",
-            row.number("fetchingFrom"),
+            "fetches a checkpoint from node %s: %d of %d KiB",
+            cell(row, "fetchingFrom"),
             row.number("fetchedBytes") >> 10,
             row.number("totalBytes") >> 10)
         : "";

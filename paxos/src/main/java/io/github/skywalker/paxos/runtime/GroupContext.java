@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.Executor;
 
@@ -27,6 +28,7 @@ public record GroupContext(
     Clock clock,
     Disk disk,
     NodeObserver observer,
+    Labels labels,
     Runnable progressed) {
 
   /** Whether this replica has no state machines, because it belongs to a witness. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,15 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The machines of one replica, from the moment at which the node takes them until they are closed.
  * Thread: any.
  */
 public final class MachineLife {
-  private static final Logger log = LoggerFactory.getLogger(MachineLife.class);
+  private static final LabelingLogger log = new LabelingLogger(MachineLife.class);
 
   /** The machines that any node in this JVM has taken, compared by identity. */
   private static final Set<CloseableMachine> taken =

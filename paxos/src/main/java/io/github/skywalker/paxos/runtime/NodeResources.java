@@ -9,10 +9,9 @@ import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The first stage of a node: its threads, its address, its data directory and its log. It knows
@@ -22,9 +21,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeResources {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeResources.class);
+  private static final LabelingLogger log = new LabelingLogger(NodeResources.class);
 
   private final NodeOptions options;
+  private final NodeLabels labels;
   private final World world;
   private final Loops loops;
   private final ChangedGroups changes;
@@ -48,6 +48,7 @@ public final class NodeResources {
       throws IOException {
     this.changes = new ChangedGroups(ofWork, world.clock()::nanos);
     this.options = options;
+    this.labels = new NodeLabels(options.self());
     this.world = world;
     this.loops = new Loops(world, options);
     this.observer = new CountingObserver(options.observer());
@@ -94,6 +95,10 @@ public final class NodeResources {
 
   public int nodeId() {
     return options.self().nodeId();
+  }
+
+  public NodeLabels labels() {
+    return labels;
   }
 
   public World world() {
@@ -159,6 +164,7 @@ public final class NodeResources {
         clock(),
         world.disk(),
         observer,
+        labels,
         () -> changes.progressed(group.id()));
   }
 
@@ -177,6 +183,7 @@ public final class NodeResources {
 
   /** Unlocks the data directory. No thread of the node may use it any more. */
   public void closeStorage() {
+    labels.close();
     try {
       storage.close();
     } catch (IOException failed) {

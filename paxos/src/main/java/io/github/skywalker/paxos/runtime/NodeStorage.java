@@ -12,6 +12,7 @@ import io.github.skywalker.storage.disk.SpillFiles;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
 import java.io.Closeable;
@@ -21,8 +22,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node, and its log. A node that keeps its data in memory has a new data id
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStorage implements Closeable {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
+  private static final LabelingLogger log = new LabelingLogger(NodeStorage.class);
 
   private final Disk disk;
   private final Path dataDirectory;

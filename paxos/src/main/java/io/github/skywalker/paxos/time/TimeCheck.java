@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +15,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports a clock that has jumped, and groups whose time is ahead of the clocks: in the log, and as
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimeCheck {
 
-  private static final Logger log = LoggerFactory.getLogger(TimeCheck.class);
+  private static final LabelingLogger log = new LabelingLogger(TimeCheck.class);
 
   /** The time between two checks of the groups. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);

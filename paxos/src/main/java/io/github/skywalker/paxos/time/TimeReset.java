@@ -9,12 +9,11 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out {@code ClusterControl.resetTime}. This node reads the clock and proposes the new
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimeReset {
 
-  private static final Logger log = LoggerFactory.getLogger(TimeReset.class);
+  private static final LabelingLogger log = new LabelingLogger(TimeReset.class);
 
   /** The first format in which a group can begin a new era. */
   private static final int FORMAT = 3;

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +95,11 @@ final class ManagedVersionsTest {
 
   private String lack(int... places) {
     return "the nodes "
-        + Arrays.stream(places).map(cluster::id).sorted().boxed().toList()
+        + Arrays.stream(places)
+            .boxed()
+            .sorted(Comparator.comparing(cluster::id))
+            .map(cluster::address)
+            .toList()
         + " lack that version";
   }
 
@@ -192,8 +197,7 @@ final class ManagedVersionsTest {
     cluster.catalog(1).drain(drained).join();
 
     awaitText(
-        "group "
-            + group
+        "group \"g\""
             + ": this node cannot take the group, because its machine of the type \"versioned\" is"
             + " too old",
         () -> old.health().toString());

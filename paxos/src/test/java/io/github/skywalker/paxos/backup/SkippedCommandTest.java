@@ -259,7 +259,7 @@ final class SkippedCommandTest {
     cluster.awaitSettled(0, layout -> layout.group("g").isPresent());
     ControlResult refused = trySkip(cluster.node(0), failOnTwoMembers(), cluster.id(2));
     assertEquals(Status.CONFLICT, refused.status(), refused.detail());
-    assertTrue(refused.detail().contains("[" + cluster.id(2) + "]"), refused.detail());
+    assertTrue(refused.detail().contains("[" + cluster.address(2) + "]"), refused.detail());
   }
 
   @Test

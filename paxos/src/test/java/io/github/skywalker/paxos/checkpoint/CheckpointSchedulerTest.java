@@ -37,6 +37,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -116,6 +117,7 @@ final class CheckpointSchedulerTest {
                 () -> 0,
                 disk,
                 NodeObserver.NONE,
+                Labels.NONE,
                 () -> {}),
             kept,
             replica,

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.StepLoop;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ class ChangeRequestsTest {
                     loop,
                     null,
                     NodeObserver.NONE,
+                    Labels.NONE,
                     () -> {}),
                 boot,
                 null,

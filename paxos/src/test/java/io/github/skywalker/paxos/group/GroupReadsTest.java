@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -98,6 +99,7 @@ class GroupReadsTest {
               () -> now,
               null,
               NodeObserver.NONE,
+              Labels.NONE,
               () -> {}),
           new RequestBounds("read barriers on this node", 100, 0),
           SpillStore.onHeap(),

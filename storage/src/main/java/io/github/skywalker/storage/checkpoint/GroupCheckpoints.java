@@ -6,6 +6,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +20,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of one group on disk, each in a directory {@code
@@ -45,7 +44,7 @@ public final class GroupCheckpoints {
   private static final String EMPTIED = "emptied";
   private static final String MACHINE = "machine-";
 
-  private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
+  private static final LabelingLogger log = new LabelingLogger(GroupCheckpoints.class);
 
   private final Disk disk;
   private final Path directory;

@@ -2,18 +2,17 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the immutable files that a transfer need not fetch. Rule C11. */
 final class LocalFiles {
 
-  private static final Logger log = LoggerFactory.getLogger(LocalFiles.class);
+  private static final LabelingLogger log = new LabelingLogger(LocalFiles.class);
 
   private LocalFiles() {}
 

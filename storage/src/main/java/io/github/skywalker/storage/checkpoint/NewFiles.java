@@ -6,6 +6,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -18,8 +19,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Syncs and describes the files of a checkpoint that this node has written. An immutable file keeps
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NewFiles {
 
-  private static final Logger log = LoggerFactory.getLogger(NewFiles.class);
+  private static final LabelingLogger log = new LabelingLogger(NewFiles.class);
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;

@@ -7,6 +7,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A checkpoint that is being received from another node, in a directory of its own. The manifest
@@ -45,7 +44,7 @@ public final class StagedCheckpoint {
   /** The file name of the manifest until the checkpoint is complete. */
   private static final String WANTED = "wanted";
 
-  private static final Logger log = LoggerFactory.getLogger(StagedCheckpoint.class);
+  private static final LabelingLogger log = new LabelingLogger(StagedCheckpoint.class);
 
   private final GroupCheckpoints checkpoints;
   private final GroupCheckpoints local;

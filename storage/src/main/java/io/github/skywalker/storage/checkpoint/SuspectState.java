@@ -2,10 +2,9 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The last checkpoint of a state that a repair has replaced, in the directory {@code suspect} of
@@ -18,7 +17,7 @@ public final class SuspectState {
 
   static final String DIRECTORY = "suspect";
 
-  private static final Logger log = LoggerFactory.getLogger(SuspectState.class);
+  private static final LabelingLogger log = new LabelingLogger(SuspectState.class);
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;

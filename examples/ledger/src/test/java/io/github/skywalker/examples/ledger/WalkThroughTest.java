@@ -44,7 +44,7 @@ final class WalkThroughTest {
   private static final int PATIENCE_SECONDS = 90;
   private static final Pattern STEP = Pattern.compile("(?m)^([$>]) (.*)\\n((?:[^$>`].*\\n)*)");
   private static final Pattern LOOP = Pattern.compile("for tenant in (.*); do (.*); done");
-  private static final Pattern INSTANCE = Pattern.compile("(?<=instance |-command \\d{7} )\\d+");
+  private static final Pattern INSTANCE = Pattern.compile("(?<=instance |-command acme )\\d+");
 
   /** The commands that a reader repeats until the cluster has settled. */
   private static final Pattern REPEATED =
@@ -70,6 +70,9 @@ final class WalkThroughTest {
 
   /** The line that was typed last. After a skip, a group needs a moment until it serves. */
   private String lastLine = "";
+
+  /** Whether the page shows nodes in the order of their random ids, or any one of them. */
+  private boolean hasRandomNodes;
 
   private record Result(int exitCode, String output) {}
 
@@ -120,6 +123,7 @@ final class WalkThroughTest {
 
   @Test
   void theDeploymentPageIsTrue() throws Exception {
+    hasRandomNodes = true;
     follow(withOwnPorts(Files.readString(Path.of("../../api/docs/deploy.md"))));
     assertEquals("alice 70\nbob 30\n", run("ledger balance acme").output());
 
@@ -204,7 +208,7 @@ final class WalkThroughTest {
       assertEquals(expected, stable(output.toString()));
     } else if (REPEATED.matcher(line).matches() || followsSkip) {
       UnaryOperator<String> form =
-          line.startsWith("skywalker versions") ? WalkThroughTest::sorted : WalkThroughTest::stable;
+          line.startsWith("skywalker versions") ? this::sorted : this::stable;
       Await.slowly(PATIENCE_SECONDS, line)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> form.apply(run(line).output()), form.apply(expected)::equals);
@@ -223,14 +227,14 @@ final class WalkThroughTest {
   }
 
   /** Returns the stable form of a table whose rows are in the order of random ids. */
-  private static String sorted(String output) {
+  private String sorted(String output) {
     return stable(output).lines().sorted().collect(Collectors.joining("\n"));
   }
 
   /** Removes the parts of an output that differ between runs: ids, counts and progress. */
-  private static String stable(String output) {
+  private String stable(String output) {
     return INSTANCE
-        .matcher(output)
+        .matcher(hasRandomNodes ? output.replaceAll("127\\.0\\.0\\.1:\\d+", "ADDRESS") : output)
         .replaceAll("N")
         .replaceAll(" +", " ")
         .replaceAll("\\b\\d{9}\\b", "ID")

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,7 +159,9 @@ final class ClusterWatch {
     state.put("at", now);
     state.put("actions", hasActions);
     state.put("managed", layout != null);
-    state.put("problems", problems.stream().limit(MAX_PROBLEMS).map(ClusterWatch::json).toList());
+    UnaryOperator<String> names = catalog == null ? text -> text : catalog::withNames;
+    state.put(
+        "problems", problems.stream().limit(MAX_PROBLEMS).map(each -> json(each, names)).toList());
     state.put(
         "nodes",
         answers.stream()
@@ -183,11 +186,11 @@ final class ClusterWatch {
             .anyMatch(host -> host.member().nodeId() == node.nodeId() && !host.isUp());
   }
 
-  private static Map<String, Object> json(Problem problem) {
+  private static Map<String, Object> json(Problem problem, UnaryOperator<String> names) {
     return Map.of(
         "level", problem.level().name(),
-        "title", problem.title(),
-        "reason", problem.reason(),
+        "title", names.apply(problem.title()),
+        "reason", names.apply(problem.reason()),
         "advice", problem.advice());
   }
 

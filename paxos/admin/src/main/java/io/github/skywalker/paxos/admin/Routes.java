@@ -14,6 +14,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.metrics.NodeMetrics;
+import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
@@ -242,16 +243,19 @@ final class Routes {
             });
   }
 
-  private static Map<String, Object> json(NodeReport report) {
+  private Map<String, Object> json(NodeReport report) {
     return Map.of(
         "found", report.foundGroups(),
         "page", PAGE,
-        "groups", report.shownGroups().stream().map(Routes::json).toList());
+        "groups", report.shownGroups().stream().map(this::json).toList());
   }
 
-  private static Map<String, Object> json(GroupState group) {
+  private Map<String, Object> json(GroupState group) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("group", group.group());
+    LayoutRows.catalogOf(node)
+        .flatMap(catalog -> catalog.nameOf(group.group()))
+        .ifPresent(name -> json.put("groupName", name.isEmpty() ? "(catalog)" : name));
     json.put("master", group.master());
     json.put("members", group.members());
     json.put("chosenUpTo", group.chosenUpTo());

@@ -266,7 +266,7 @@ async function loadGroups() {
 
 function showGroup(line, group) {
   const [id, members, chosen, lag, waiting, checkpoint] = line.cells;
-  fill(id, `Group ${group.group}`);
+  fill(id, group.groupName ?? `Group ${group.group}`);
   if (!members.firstElementChild) members.append(element("div", "", "", element("div", "members"), element("small", "problem")));
   const [list, problem] = members.firstElementChild.children;
   const mayAct = token() !== "";
@@ -301,7 +301,7 @@ function createMember(group, member, mayAct) {
   if (!mayAct) return element("span", "", nodeName(member));
   const button = element("button", "", nodeName(member));
   button.type = "button";
-  button.title = `Make node ${nodeName(member)} master of group ${group.group}`;
+  button.title = `Make node ${nodeName(member)} master of group ${group.groupName ?? group.group}`;
   button.setAttribute("aria-label", button.title);
   button.addEventListener("click", () => act("move-master", { group: group.group, id: member }));
   return button;
@@ -314,9 +314,9 @@ function showCheckpointButton(cell, group, mayAct) {
   } else if (!present) {
     const button = element("button", "", "Take now");
     button.type = "button";
-    button.setAttribute("aria-label", `Take a checkpoint of group ${group.group} on the selected node`);
+    button.setAttribute("aria-label", `Take a checkpoint of group ${group.groupName ?? group.group} on the selected node`);
     button.addEventListener("click", () => act("checkpoint", { group: group.group, node: $("source").value },
-      `Node ${$("source").value} has written a checkpoint of group ${group.group}.`));
+      `Node ${nodeName(Number($("source").value))} has written a checkpoint of group ${group.groupName ?? group.group}.`));
     cell.append(button);
   }
 }
@@ -389,7 +389,7 @@ async function loadOperations() {
 function showOperation() {
   const { parameters, scope, help, method } = selected();
   const node = { name: "node", optional: scope !== "NAMED_NODE",
-    help: `id of the node that runs it${{ ANY_NODE: "; default: this one", EACH_NODE: "; default: each one" }[scope] ?? ""}` };
+    help: `id or address of the node that runs it${{ ANY_NODE: "; default: this one", EACH_NODE: "; default: each one" }[scope] ?? ""}` };
   $("arguments").replaceChildren(...[...parameters, node].flatMap(each => {
     const input = Object.assign(element("input"),
       { id: `argument-${each.name}`, name: each.name, required: !each.optional, title: each.help, placeholder: each.help });

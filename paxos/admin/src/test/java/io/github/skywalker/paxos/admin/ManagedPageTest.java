@@ -130,7 +130,7 @@ final class ManagedPageTest {
     awaitText("problems", "IllegalStateException: cannot digest bad " + NAME);
     String shown = browser.run("return $('problems').innerText");
     assertTrue(shown.contains("at instance " + instance + ";"), shown);
-    assertTrue(shown.contains("skywalker failed-command " + group), shown);
+    assertTrue(shown.contains("skywalker failed-command g"), shown);
     assertTrue(shown.contains("a restart alone does not help"), shown);
     awaitCount("#problems img", 0);
   }

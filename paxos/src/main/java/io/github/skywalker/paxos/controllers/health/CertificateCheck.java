@@ -3,13 +3,12 @@ package io.github.skywalker.paxos.controllers.health;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns of a certificate that expires soon: in {@link Health}, and once a day in the log. Thread:
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateCheck {
 
-  private static final Logger log = LoggerFactory.getLogger(CertificateCheck.class);
+  private static final LabelingLogger log = new LabelingLogger(CertificateCheck.class);
 
   private static final long REPETITION_NANOS = TimeUnit.DAYS.toNanos(1);
 

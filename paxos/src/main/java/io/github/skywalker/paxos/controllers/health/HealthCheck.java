@@ -16,9 +16,11 @@ import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,6 +118,7 @@ public final class HealthCheck {
   private final Network network;
   private final Clock clock;
   private final NodeStorage storage;
+  private final NodeLabels labels;
   private volatile @Nullable Managed managed;
 
   /**
@@ -145,6 +148,7 @@ public final class HealthCheck {
     this.network = network;
     this.clock = resources.clock();
     this.storage = resources.storage();
+    this.labels = resources.labels();
     this.suspects =
         resources
             .changes()
@@ -195,7 +199,7 @@ public final class HealthCheck {
         .forEach(each -> waiting.add(each.id()));
     SortedSet<Integer> broken = brokenGroups(examined);
     boolean isReady = managed == null ? problems.isEmpty() : isFit;
-    return new Health(problems, warnings(broken), broken, waiting, isFit, isReady);
+    return new Health(labels.in(problems), warnings(broken), broken, waiting, isFit, isReady);
   }
 
   /** See {@link Health#brokenGroups}. */
@@ -321,7 +325,11 @@ public final class HealthCheck {
                     + finding.reason()));
       }
     }
-    return all;
+    return labels.in(all);
+  }
+
+  Labels labels() {
+    return labels;
   }
 
   /** Called once by a managed node, before users can ask for its health. */

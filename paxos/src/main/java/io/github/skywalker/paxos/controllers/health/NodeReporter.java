@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
@@ -13,6 +15,7 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -46,6 +49,7 @@ public final class NodeReporter {
   private final Member self;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final HealthCheck healthCheck;
+  private final Labels labels;
   private final Supplier<NodeStatistics> statistics;
   private final @Nullable Path dataDirectory;
   private final BooleanSupplier isClosing;
@@ -69,6 +73,7 @@ public final class NodeReporter {
     this.self = self;
     this.groups = groups;
     this.healthCheck = healthCheck;
+    this.labels = healthCheck.labels();
     this.statistics = statistics;
     this.dataDirectory = dataDirectory;
     this.isClosing = isClosing;
@@ -82,9 +87,10 @@ public final class NodeReporter {
     Map<Integer, String> reasons = new HashMap<>();
     for (Map.Entry<Finding, SortedSet<Integer>> each : healthCheck.findings().entrySet()) {
       Finding finding = each.getKey();
-      each.getValue().forEach(group -> reasons.put(group, finding.reason()));
+      String reason = labels.in(finding.reason());
+      each.getValue().forEach(group -> reasons.put(group, reason));
       if (problems.size() < NodeReport.MAX_PROBLEMS) {
-        String text = new Health.Problem(each.getValue(), finding.reason()).toString();
+        String text = labels.in(new Health.Problem(each.getValue(), finding.reason()).toString());
         problems.add(
             new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
       }
@@ -155,7 +161,9 @@ public final class NodeReporter {
     } else {
       found.removeIf(
           group ->
-              !ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), ""))
+              !(requireNonNullElse(labels.group(group.id()), "")
+                      + "\n"
+                      + ExceptionText.withoutMessages(reasons.getOrDefault(group.id(), "")))
                   .toLowerCase(Locale.ROOT)
                   .contains(wanted));
     }

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,8 +14,6 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs that groups have no master, with the reasons: one line for all groups. Short outages, such
@@ -40,7 +39,7 @@ public final class ServiceMonitor {
   /** The time between two checks while a group has no master. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final Logger log = LoggerFactory.getLogger(ServiceMonitor.class);
+  private static final LabelingLogger log = new LabelingLogger(ServiceMonitor.class);
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
   private final Clock clock;

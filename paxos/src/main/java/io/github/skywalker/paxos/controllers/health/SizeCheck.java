@@ -1,12 +1,11 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import io.github.skywalker.util.LabelingLogger;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns once after a start if the cluster has two nodes. Thread: one loop. */
 public final class SizeCheck {
-  private static final Logger log = LoggerFactory.getLogger(SizeCheck.class);
+  private static final LabelingLogger log = new LabelingLogger(SizeCheck.class);
 
   private boolean isDone;
 

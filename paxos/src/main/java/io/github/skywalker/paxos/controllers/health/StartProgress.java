@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -9,8 +10,6 @@ import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the progress of a long start, until the node serves all its groups. Thread: monitor loop.
@@ -19,7 +18,7 @@ public final class StartProgress {
 
   static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final Logger log = LoggerFactory.getLogger(StartProgress.class);
+  private static final LabelingLogger log = new LabelingLogger(StartProgress.class);
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
   private final IntSupplier openGroups;

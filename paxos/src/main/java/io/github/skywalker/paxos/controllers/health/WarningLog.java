@@ -2,13 +2,12 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs each warning of {@link Health} once, when it has lasted for some seconds. Shorter ones are
@@ -18,7 +17,7 @@ public final class WarningLog {
 
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final Logger log = LoggerFactory.getLogger(WarningLog.class);
+  private static final LabelingLogger log = new LabelingLogger(WarningLog.class);
 
   private final Supplier<List<Health.Problem>> warnings;
   private final Clock clock;

@@ -4,6 +4,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.LinkReport;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -11,8 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds cut links and slow nodes from the reports in heartbeats, and writes the report of this
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LinkWatch {
 
-  private static final Logger log = LoggerFactory.getLogger(LinkWatch.class);
+  private static final LabelingLogger log = new LabelingLogger(LinkWatch.class);
 
   /** A JVM is slow while its application starts. For this time, that causes no warning. */
   private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +28,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Spreads the masters of the groups evenly over the nodes. There is no coordinator: each node hands
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MasterBalancer {
 
-  private static final Logger log = LoggerFactory.getLogger(MasterBalancer.class);
+  private static final LabelingLogger log = new LabelingLogger(MasterBalancer.class);
 
   /** For how many lease times the same nodes must have been available. */
   private static final int STEADY_LEASES = 2;

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,8 +20,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides on a witness which side of a cut link leads. Both sides have a majority with the witness,
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: heartbeat loop.
  */
 public final class TieBreaker {
-  private static final Logger log = LoggerFactory.getLogger(TieBreaker.class);
+  private static final LabelingLogger log = new LabelingLogger(TieBreaker.class);
 
   /** The most groups in one heartbeat. */
   private static final int MAX_GROUPS = 1024;

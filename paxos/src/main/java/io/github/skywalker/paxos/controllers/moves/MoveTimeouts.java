@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.managed.catalog.MovePosition;
 import io.github.skywalker.paxos.managed.placement.Setbacks;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.util.LabelingLogger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,8 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Times the moves, from their last progress, while this node leads the catalog. A new master begins
@@ -30,7 +29,7 @@ final class MoveTimeouts implements Setbacks {
   /** A load that takes this many timeouts counts as hanging. */
   private static final int LOAD_TIMEOUTS = 10;
 
-  private static final Logger log = LoggerFactory.getLogger(MoveTimeouts.class);
+  private static final LabelingLogger log = new LabelingLogger(MoveTimeouts.class);
 
   /** The best positions of one move. A target that repeats its work makes no progress. */
   private static final class Progress {

@@ -18,6 +18,7 @@ import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -27,15 +28,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts and cancels moves, while this node leads the catalog. Thread: management loop. */
 public final class Planner {
   /** The most moves in one command. */
   private static final int MAX_MOVES = 1_000;
 
-  private static final Logger log = LoggerFactory.getLogger(Planner.class);
+  private static final LabelingLogger log = new LabelingLogger(Planner.class);
 
   private final ClusterView view;
   private final CatalogMachine machine;

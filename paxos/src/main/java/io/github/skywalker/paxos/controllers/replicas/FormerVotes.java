@@ -12,13 +12,12 @@ import io.github.skywalker.proto.LoggedVotes;
 import io.github.skywalker.proto.Survey;
 import io.github.skywalker.proto.SurveyAnswer;
 import io.github.skywalker.proto.VotesWanted;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the votes in a group that is being recovered from all running nodes, and answers these
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: management loop, unless a method says otherwise.
  */
 public final class FormerVotes {
-  private static final Logger log = LoggerFactory.getLogger(FormerVotes.class);
+  private static final LabelingLogger log = new LabelingLogger(FormerVotes.class);
 
   /** The time for one piece, in leases. */
   private static final int PATIENCE_LEASES = 5;

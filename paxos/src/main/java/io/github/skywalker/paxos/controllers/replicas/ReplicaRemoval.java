@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -19,8 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes replicas from this node, and lets their types delete the files of the machines. A replica
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaRemoval {
 
-  private static final Logger log = LoggerFactory.getLogger(ReplicaRemoval.class);
+  private static final LabelingLogger log = new LabelingLogger(ReplicaRemoval.class);
 
   private final int self;
   private final Loops loops;

@@ -10,6 +10,7 @@ import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,8 +18,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the entries that raise the versions of machines, by itself or for an operator. It
@@ -31,7 +30,7 @@ public final class VersionRaiser {
   /** The most groups in which this node waits for its own automatic raise. */
   private static final int MAX_AT_ONCE = 1_000;
 
-  private static final Logger log = LoggerFactory.getLogger(VersionRaiser.class);
+  private static final LabelingLogger log = new LabelingLogger(VersionRaiser.class);
 
   private final int self;
   private final Map<Integer, Group> open;

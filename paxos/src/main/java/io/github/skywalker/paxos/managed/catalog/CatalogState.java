@@ -14,6 +14,8 @@ import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * rows of different instances.
  */
 public final class CatalogState {
+  private static final int MAX_DELETED_NAMES = 1_000;
+
   private final int self;
   private final NavigableMap<Integer, CatalogNode> nodes = new ConcurrentSkipListMap<>();
   private final NavigableMap<Integer, CatalogGroup> groups = new ConcurrentSkipListMap<>();
@@ -62,6 +66,10 @@ public final class CatalogState {
 
   /** For each node, the size of the groups in which it is a member. */
   private final Map<Integer, Long> bytes = new ConcurrentHashMap<>();
+
+  /** The names of the groups that were deleted last, for the texts about their end. */
+  private final Map<Integer, String> deletedNames =
+      Collections.synchronizedMap(new LinkedHashMap<>());
 
   private final IntConsumer scanned;
   private final CatalogConsumers consumers;
@@ -179,6 +187,15 @@ public final class CatalogState {
   public @Nullable CatalogGroup group(String name) {
     Integer id = ids.get(name);
     return id == null ? null : groups.get(id);
+  }
+
+  /**
+   * Returns the name of a group, also for a while after its deletion; null if it is unknown. Nodes
+   * differ in that, so commands must not call this method.
+   */
+  @Nullable String lastNameOf(int id) {
+    CatalogGroup group = groups.get(id);
+    return group != null ? group.getName() : deletedNames.get(id);
   }
 
   /** Returns all groups, with the catalog itself. */
@@ -341,6 +358,10 @@ public final class CatalogState {
     unpublished.add(group.getId());
     failing.remove(group.getId());
     group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
+    deletedNames.put(group.getId(), group.getName());
+    if (deletedNames.size() > MAX_DELETED_NAMES) {
+      deletedNames.remove(deletedNames.keySet().iterator().next());
+    }
     CatalogGroup removed = groups.remove(group.getId());
     count(removed, -1);
     countBytes(removed, -1);

@@ -24,6 +24,7 @@ import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class ClusterView {
   private final Grants grants;
   private final HeardCopies heard;
   private final Clock clock;
+  private final Labels labels;
   private final NodeDirectory directory;
 
   public ClusterView(
@@ -56,12 +58,17 @@ public final class ClusterView {
     this.peers = peers;
     this.grants = grants;
     this.clock = resources.clock();
+    this.labels = resources.labels();
     this.heard = new HeardCopies(peers, grants, clock);
     this.directory = resources.storage().directory();
   }
 
   public int self() {
     return self;
+  }
+
+  public Labels labels() {
+    return labels;
   }
 
   public CatalogState catalog() {

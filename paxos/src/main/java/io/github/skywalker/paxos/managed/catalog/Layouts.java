@@ -137,7 +137,7 @@ public final class Layouts {
         nodes,
         groups.stream().map(group -> group(view, group, active)).toList(),
         state.isPaused(),
-        notes,
+        notes.stream().map(view.labels()::in).toList(),
         roundTrips);
   }
 

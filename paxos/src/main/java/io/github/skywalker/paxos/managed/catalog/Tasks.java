@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The asynchronous steps in progress, at most one for each key. After a failure, the key stays busy
@@ -38,7 +37,7 @@ public final class Tasks {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  private static final Logger log = LoggerFactory.getLogger(Tasks.class);
+  private static final LabelingLogger log = new LabelingLogger(Tasks.class);
 
   private final RunLoop loop;
   private final Clock clock;

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -17,8 +18,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the tables of messages of all groups, for {@link Catalog#lostMessages}. Thread: any for the
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LossSurvey {
   private static final int READS_AT_ONCE = 16;
-  private static final Logger log = LoggerFactory.getLogger(LossSurvey.class);
+  private static final LabelingLogger log = new LabelingLogger(LossSurvey.class);
 
   private final Executor loop;
   private final ClusterView view;

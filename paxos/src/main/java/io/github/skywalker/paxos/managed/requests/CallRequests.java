@@ -136,7 +136,7 @@ final class CallRequests {
                 from.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
               } else {
                 from.reply(
-                    Replies.refusal(
+                    targets.refusal(
                         request.message(),
                         Status.CONFLICT,
                         failure instanceof Error

@@ -138,7 +138,8 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
           || refuse(
               from,
               Replies.to(request, GroupReply.Kind.RETRY)
-                  .setDetail("node " + view.self() + " does not know the group " + id)
+                  .setDetail(
+                      view.labels().in("node " + view.self() + " does not know the group " + id))
                   .build());
     }
     return (row == null

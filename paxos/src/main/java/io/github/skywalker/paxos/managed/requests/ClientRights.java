@@ -7,13 +7,12 @@ import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.util.LabelingLogger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Asks the {@link ClientPolicy} of a node. Rule Q14. Thread: any. */
 final class ClientRights {
-  private static final Logger log = LoggerFactory.getLogger(ClientRights.class);
+  private static final LabelingLogger log = new LabelingLogger(ClientRights.class);
 
   private static final double LOGGED_FAILURES_PER_SECOND = 0.1;
 

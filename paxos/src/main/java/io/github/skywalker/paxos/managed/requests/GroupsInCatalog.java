@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.KnownGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -105,5 +106,10 @@ final class GroupsInCatalog implements KnownGroups {
   @Override
   public String describeAbsent(GroupKey group) {
     return RequestTargets.describeAbsent(group);
+  }
+
+  @Override
+  public Labels labels() {
+    return view.labels();
   }
 }

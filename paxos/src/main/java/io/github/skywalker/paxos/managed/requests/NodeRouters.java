@@ -192,7 +192,7 @@ public final class NodeRouters {
 
   public void disconnected(int node) {
     peers.remove(node);
-    String why = "node " + node + " is not connected";
+    String why = resources.labels().in("node " + node + " is not connected");
     for (Shard shard : shards) {
       shard.loop.execute(() -> shard.all.forEach(router -> router.unreachable(node, why)));
     }

@@ -6,7 +6,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
-import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.network.requests.SessionRequest;
@@ -90,14 +89,14 @@ final class ProposalRequests {
   }
 
   /** A repetition would delay the later proposals of the session. Rule U5. */
-  private static boolean refusesVersion(
+  private boolean refusesVersion(
       Requester from, SessionRequest request, Group group, Consumer<GroupReply> refused) {
     String notReached =
         request.how().requiredVersion() == 0
             ? null
             : group.versions().lastingRefusal(request.how());
     if (notReached != null) {
-      GroupReply reply = Replies.refusal(request.message(), Status.UNAVAILABLE, notReached);
+      GroupReply reply = targets.refusal(request.message(), Status.UNAVAILABLE, notReached);
       refused.accept(reply);
       from.reply(reply);
     }
@@ -137,7 +136,7 @@ final class ProposalRequests {
   private GroupReply refusal(GroupRequest request, CatalogGroup row, ProposeResult result) {
     GroupReply reply =
         result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
-            ? Replies.refusal(request, result.status(), result.detail())
+            ? targets.refusal(request, result.status(), result.detail())
             : targets.retry(request, row, result.detail());
     return result.status() == Status.OVERLOADED
         ? reply.toBuilder().setStatus(Status.OVERLOADED.name()).build()

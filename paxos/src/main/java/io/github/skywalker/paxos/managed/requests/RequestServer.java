@@ -184,9 +184,9 @@ public final class RequestServer {
     }
   }
 
-  private static void refuseInvalid(
+  private void refuseInvalid(
       Requester from, GroupRequest request, IllegalArgumentException invalid) {
-    from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    from.reply(targets.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
   }
 
   private static void refuseKind(Requester from, GroupRequest request) {

@@ -68,7 +68,7 @@ final class RequestTargets {
     if (request.getName().isEmpty() && view.catalog().isDeleted(request.getGroup())) {
       from.reply(noGroup(request));
     } else if (catalog == null) {
-      from.reply(again.setDetail(notJoined(view.self())).build());
+      from.reply(again.setDetail(view.labels().in(notJoined(view.self()))).build());
     } else {
       var unused =
           catalog
@@ -114,8 +114,13 @@ final class RequestTargets {
         : reply;
   }
 
+  GroupReply refusal(GroupRequest request, Status status, String why) {
+    return Replies.refusal(request, status, view.labels().in(why));
+  }
+
   GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
-    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
+    GroupReply.Builder reply =
+        Replies.to(request, GroupReply.Kind.RETRY).setDetail(view.labels().in(why));
     boolean leads = view.leader(row) == view.self();
     int other = leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement());
     // Two near members that both refuse must not name each other.

@@ -82,7 +82,7 @@ final class DrainWait {
             .flatMap(
                 row ->
                     row.all("warning").stream()
-                        .map(warning -> "node " + row.text("node") + " warns: " + warning));
+                        .map(warning -> "node " + row.text("address") + " warns: " + warning));
     for (String reason : Stream.concat(notes.stream(), warnings).toList()) {
       if (explained.add(reason)) {
         progress.println("  " + reason);
@@ -91,7 +91,7 @@ final class DrainWait {
   }
 
   private static boolean isEmpty(Row node, List<String> notes) throws IOException {
-    String name = "Node " + node.text("node");
+    String name = "Node " + node.text("address");
     if (node.is("state", Layout.State.ACTIVE)) {
       throw new IOException(name + " is no longer draining: \"undrain\" has ended that.");
     }

@@ -34,13 +34,13 @@ final class OperationCommand {
     this.user = user;
   }
 
-  int run(Request parsed, CommandLine command) throws IOException {
+  int run(OperationRunner.Words parsed, CommandLine command) throws IOException {
     PrintWriter out = command.getOut();
     PrintWriter err = command.getErr();
     OperationRunner runner = new OperationRunner(access, out, err);
     Map<String, Object> result = new LinkedHashMap<>(Map.of("ok", false));
     try {
-      Request request = runner.locate(parsed, command);
+      Request request = runner.requestOf(parsed);
       runner.preview(request);
       confirm(request.warning(), err);
       Report report = runner.call(request, command, err);

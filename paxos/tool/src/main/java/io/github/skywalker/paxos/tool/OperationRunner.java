@@ -38,11 +38,19 @@ public final class OperationRunner {
 
   /** The code behind the command of an operation. */
   interface Action {
-    int run(Request request, CommandLine command) throws IOException;
+    int run(Words words, CommandLine command) throws IOException;
   }
 
-  /** Stands for the id of a node until {@link #locate} has found it. */
-  private static final int UNKNOWN_NODE = Integer.MAX_VALUE;
+  /**
+   * A parsed command line.
+   *
+   * @param node the id or the address of the node that runs the operation; empty for the default
+   */
+  record Words(Operation operation, List<String> arguments, String node) {
+    Words { // A wrong argument is reported without a connection.
+      operation.check(arguments);
+    }
+  }
 
   private final Transport transport;
   private final PrintWriter out;
@@ -62,7 +70,7 @@ public final class OperationRunner {
           command(
               operation,
               (parsed, command) -> {
-                Request request = locate(parsed, command);
+                Request request = requestOf(parsed);
                 preview(request);
                 if (!request.warning().isEmpty()) {
                   err.println(request.warning());
@@ -142,7 +150,7 @@ public final class OperationRunner {
     return OptionSpec.builder(name).arity("0").type(boolean.class).description(help).build();
   }
 
-  /** Makes a request of the parsed words. */
+  /** Passes the parsed words to an action. */
   private static final class Call implements Callable<Integer> {
     private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
     private final Operation operation;
@@ -165,36 +173,30 @@ public final class OperationRunner {
           words.add("true");
         }
       }
-      int node = 0;
+      String node = parsed.matchedOptionValue(NODE, "");
       if (parsed.hasMatchedOption(NODE)) {
-        String word = parsed.matchedOptionValue(NODE, "");
-        Parameter.ID.check().accept(word);
-        node = word.contains(":") ? UNKNOWN_NODE : Integer.parseInt(word);
+        Parameter.ID.check().accept(node);
       }
-      return action.run(new Request(operation, words, node), spec.commandLine());
+      return action.run(new Words(operation, words, node), spec.commandLine());
     }
   }
 
-  /** Returns a request with the id of its node, if the command line has named an address. */
-  Request locate(Request request, CommandLine command) throws IOException {
-    String word = command.getParseResult().matchedOptionValue(NODE, "");
-    if (!word.contains(":")) {
-      return request;
-    }
+  /** Returns the request of a command line. Asks the cluster for the id of a node's address. */
+  Request requestOf(Words words) throws IOException {
+    String node = words.node();
+    int id = node.isEmpty() ? 0 : node.contains(":") ? idAt(node) : Integer.parseInt(node);
+    return new Request(words.operation(), words.arguments(), id);
+  }
+
+  private int idAt(String address) throws IOException {
     // A lost node has the address of its successor, and does not answer.
-    Row found =
-        transport.call(new Request(Operations.named("status"), List.of(), 0)).results().stream()
-            .filter(
-                row ->
-                    Names.isNamed(Member.parse(row.text("node") + "=" + row.text("address")), word))
-            .min(Comparator.comparing(row -> row.is("state", "MISSING")))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "The cluster has no node "
-                            + word
-                            + ". \"status\" lists the addresses of its nodes."));
-    return new Request(request.operation(), request.arguments(), (int) found.number("node"));
+    return transport.call(new Request(Operations.named("status"), List.of(), 0)).results().stream()
+        .sorted(Comparator.comparing(row -> row.is("state", "MISSING")))
+        .map(row -> Member.parse(row.text("node") + "=" + row.text("address")))
+        .filter(member -> Names.isNamed(member, address))
+        .findFirst()
+        .orElseThrow(() -> new IOException(Names.unknownNode(address).getMessage()))
+        .nodeId();
   }
 
   /**
@@ -261,11 +263,7 @@ public final class OperationRunner {
       try {
         state = transport.reportOf(joining);
       } catch (IOException unreachable) {
-        err.println(
-            "The progress of node "
-                + joining.nodeId()
-                + " is unknown: "
-                + unreachable.getMessage());
+        err.println("The progress of node " + joining + " is unknown: " + unreachable.getMessage());
         return report;
       }
       if (NodeProgress.amount(state) <= before) {

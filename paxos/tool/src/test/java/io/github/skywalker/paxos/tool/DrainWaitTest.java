@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 /** The ends of a drain that a real cluster rarely shows. */
 class DrainWaitTest {
   private static final Row DRAINING =
-      new Row().with("node", 7).with("state", "DRAINING").with("replicas", 2);
+      new Row()
+          .with("node", 7)
+          .with("address", "db7:7001")
+          .with("state", "DRAINING")
+          .with("replicas", 2);
   private static final Row OTHER =
       new Row().with("node", 8).with("state", "ACTIVE").with("replicas", 0);
 
@@ -36,9 +40,14 @@ class DrainWaitTest {
 
   @Test
   void undrainEndsTheWaitWithAFailure() {
-    Row active = new Row().with("node", 7).with("state", "ACTIVE").with("replicas", 0);
+    Row active =
+        new Row()
+            .with("node", 7)
+            .with("address", "db7:7001")
+            .with("state", "ACTIVE")
+            .with("replicas", 0);
     String message = assertThrows(IOException.class, () -> await(DRAINING, active)).getMessage();
-    assertTrue(message.startsWith("Node 7 is no longer draining"), message);
+    assertTrue(message.startsWith("Node db7:7001 is no longer draining"), message);
     assertEquals("replicas left: 2, moving: 0", progress.toString().strip());
   }
 

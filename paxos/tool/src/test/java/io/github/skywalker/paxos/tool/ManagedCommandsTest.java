@@ -232,7 +232,7 @@ class ManagedCommandsTest {
 
     CompletableFuture<Integer> code =
         CompletableFuture.supplyAsync(() -> run("drain " + cluster.address(2)));
-    String reason = "node " + cluster.id(3) + " warns: group " + group + ": this node cannot take";
+    String reason = "node " + cluster.address(3) + " warns: group \"g\": this node cannot take";
     Await.slowly(45, "the reason").until(this::printed, text -> text.contains(reason));
     assertTrue(printed().contains("is too old"), this::printed);
 
@@ -367,7 +367,7 @@ class ManagedCommandsTest {
     await(0, "share-masters", "");
     await(0, "update-addresses", "");
     for (String partial : List.of("groups", "members", "masters")) {
-      expect(0, partial, "These are only the groups of node " + cluster.id(0));
+      expect(0, partial, "These are only the groups of node " + cluster.address(0));
     }
     expect(0, "remove-member --yes 7", "The cluster has no node 7");
     expect(
