@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Hands over all groups that a closing node leads. The node continues to vote until all of them
@@ -53,6 +55,7 @@ final class ClosingHandOver {
 
   private final RunLoop loop;
   private final Clock clock;
+  private final Supplier<Set<Integer>> stayingNodes;
   private final HandOvers handOvers;
   private final long endNanos;
   private final Collection<ReadOnlyGroup> groups;
@@ -73,13 +76,16 @@ final class ClosingHandOver {
    *
    * @param groups the groups of the node
    * @param successors the preferred successors of some or all groups, by node id
+   * @param stayingNodes returns the other nodes that can lead, and have not told that they close
    */
   ClosingHandOver(
       RunLoop loop,
       Clock clock,
       Collection<ReadOnlyGroup> groups,
       Map<ReadOnlyGroup, Integer> successors,
+      Supplier<Set<Integer>> stayingNodes,
       HandOvers handOvers) {
+    this.stayingNodes = stayingNodes;
     this.loop = loop;
     this.clock = clock;
     this.successors = new HashMap<>(successors);
@@ -95,17 +101,28 @@ final class ClosingHandOver {
    * @return completes when other nodes lead all groups that can be handed over, or the time is over
    */
   CompletableFuture<Void> begin() {
-    loop.execute(this::look);
+    loop.execute(
+        () -> {
+          addLed(group -> true);
+          look();
+        });
     return over;
   }
 
+  private void addLed(Predicate<ReadOnlyGroup> which) {
+    groups.stream()
+        .filter(group -> group.view().leads() && !kept.contains(group) && which.test(group))
+        .forEach(waiting::add);
+  }
+
   private void look() {
-    moving.removeIf(this::hasEnded);
+    // Members that close too would pass a group back, or stop before they have taken it.
+    Set<Integer> staying = stayingNodes.get();
+    Predicate<ReadOnlyGroup> hasHeir =
+        group -> staying.stream().anyMatch(group.membership()::contains);
+    moving.removeIf(move -> hasEnded(move) || (move.answer.isDone() && !hasHeir.test(move.group)));
     if (moving.isEmpty() && waiting.isEmpty()) {
-      // At first, all groups that this node leads; later, those that it has begun to lead since.
-      groups.stream()
-          .filter(group -> group.view().leads() && !kept.contains(group))
-          .forEach(waiting::add);
+      addLed(hasHeir); // The groups that this node has begun to lead since.
     }
     while (moving.size() < MAX_MOVING && !waiting.isEmpty()) {
       ReadOnlyGroup group = waiting.remove();

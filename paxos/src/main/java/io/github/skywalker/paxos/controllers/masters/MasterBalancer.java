@@ -492,7 +492,13 @@ public final class MasterBalancer {
    */
   public CompletableFuture<Void> close(RunLoop loop) {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
-    return new ClosingHandOver(loop, clock, groups.values(), giveAll().successors(), handOvers)
+    return new ClosingHandOver(
+            loop,
+            clock,
+            groups.values(),
+            giveAll().successors(),
+            () -> heartbeats.successors(clock.nanos()).keySet(),
+            handOvers)
         .begin();
   }
 }
