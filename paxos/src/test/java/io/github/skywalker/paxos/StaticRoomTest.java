@@ -8,13 +8,17 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers wait for room in a static group whose bound is far below their number of proposals. */
 @VirtualTime
@@ -54,8 +58,10 @@ final class StaticRoomTest {
     }
   }
 
-  @Test
-  void aCloseEndsTheWaitForRoom() throws IOException {
+  /** The waiting proposals time out within a minute. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60})
+  void aCloseEndsTheWaitForRoom(int seconds) throws IOException {
     try (TestCluster cluster = start()) {
       int id = cluster.master();
       Node master = cluster.node(id);
@@ -65,12 +71,30 @@ final class StaticRoomTest {
         master.propose(0, new byte[1], result -> {});
       }
       CompletableFuture<Void> room = master.awaitRoom(0);
+      VirtualBed.pass(Duration.ofSeconds(seconds));
       assertFalse(room.isDone());
 
       cluster.stop(id);
 
       Wait.seconds(30).until(room::isDone, isDone -> isDone);
       assertTrue(master.hasRoom(0) && master.awaitRoom(7).isDone());
+    }
+  }
+
+  @Test
+  void proposalsThatHaveTimedOutKeepTheirRoomUntilAMajorityReturns() throws IOException {
+    try (TestCluster cluster = start()) {
+      int id = cluster.master();
+      cluster.stop(id % 3 + 1);
+      cluster.stop((id + 1) % 3 + 1);
+      load(cluster.node(id), PROPOSALS);
+      VirtualBed.pass(Duration.ofMinutes(2));
+      assertEquals(Set.of(Status.TIMEOUT), results.elementSet());
+
+      cluster.start(id % 3 + 1);
+
+      Wait.seconds(30).until(results::size, size -> size == PROPOSALS);
+      assertEquals(Set.of(Status.TIMEOUT, Status.OK), results.elementSet());
     }
   }
 }

@@ -393,6 +393,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     GroupView before = view();
     GroupView now = GroupView.of(replica);
     status.setView(now);
+    proposals.viewChanged(before, now);
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
         || now.membership() != before.membership()

@@ -171,10 +171,17 @@ public final class ProposalCheck {
   /** See {@link io.github.skywalker.api.Node#hasRoom}. */
   boolean hasRoom() {
     int waiting = pending.taken();
-    return waiting == 0
-        || (waitLimit.isShort(waiting)
-            && pending.isFarFromBounds()
-            && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2);
+    return !hasManyUnexecuted(group.get())
+        && (waiting == 0
+            || (waitLimit.isShort(waiting)
+                && pending.isFarFromBounds()
+                && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2));
+  }
+
+  /** Also counts the proposals that have timed out, as {@link #refusal} does. */
+  boolean hasManyUnexecuted(GroupView view) {
+    return view.pendingProposals() >= Math.max(1, options.maxPendingProposals() / 2)
+        && view.haltReason() == null;
   }
 
   /** See {@link WaitLimit#isBusy}. */

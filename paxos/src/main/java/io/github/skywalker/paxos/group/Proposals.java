@@ -111,6 +111,13 @@ public final class Proposals {
     return check.hasRoom();
   }
 
+  /** Offers the room of proposals that have timed out, which no callback does. */
+  void viewChanged(GroupView before, GroupView now) {
+    if (check.hasManyUnexecuted(before) && !check.hasManyUnexecuted(now)) {
+      waiters.offerSoon();
+    }
+  }
+
   /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom() {
     CompletableFuture<Void> room = callbacks.newFuture();
