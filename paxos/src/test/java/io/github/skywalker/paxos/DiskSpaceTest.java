@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes on small disks. The state is small and the log grows quickly, so the log must be cleaned
@@ -205,8 +207,10 @@ final class DiskSpaceTest {
     assertEquals(Map.of(Status.OK, 16 * SEGMENT_BYTES / VALUE_BYTES), statuses);
   }
 
-  @Test
-  void theLargeCheckpointOfABackupIsDroppedAlthoughTheNewestOneIsSmall() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLargeCheckpointOfABackupIsDroppedAlthoughTheNewestOneIsSmall(boolean restarts)
+      throws Exception {
     prepare(1);
     HookedWorld world = cluster.world(1);
     world.diskBytes = 8L * LARGE_STATE_BYTES;
@@ -229,7 +233,13 @@ final class DiskSpaceTest {
     assertTrue(world.usedPages.bytes() > LARGE_STATE_BYTES);
 
     world.diskBytes = world.usedPages.bytes() + RESERVE_BYTES + 3L * SEGMENT_BYTES;
-    load(1, SEGMENT_BYTES, FEW_IN_FLIGHT); // The log looks at the disk when it begins a segment.
+    if (restarts) {
+      world.diskBytes -= 2L * SEGMENT_BYTES;
+      cluster.stop(1);
+      cluster.start(1);
+    } else {
+      load(1, SEGMENT_BYTES, FEW_IN_FLIGHT); // The log looks at the disk when it begins a segment.
+    }
 
     Wait.seconds(60).until(() -> world.usedPages.bytes() < LARGE_STATE_BYTES);
   }

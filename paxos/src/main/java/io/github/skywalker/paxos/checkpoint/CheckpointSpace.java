@@ -181,6 +181,18 @@ public final class CheckpointSpace {
         : 0;
   }
 
+  /**
+   * Makes {@link #oldBytes} exact for the checkpoints from before the start. Reads from the disk.
+   */
+  public void measureOld() {
+    try {
+      kept.measureOlder();
+    } catch (IOException unreadable) {
+      log.debug(
+          "Group {}: an old checkpoint was just deleted, or is damaged.", kept.group(), unreadable);
+    }
+  }
+
   /** Returns the space that a new checkpoint would free. Reads from the disk. */
   public long obsoleteBytes() {
     try {

@@ -181,7 +181,8 @@ public final class VolumePlan {
 
   private void dropOld(List<GroupUsage> groups, List<Order> orders) {
     long bytes = sum(groups, each -> each.checkpoints().oldBytes());
-    // The estimate for an old checkpoint from before the start can be far too low.
+    // The estimate for an old checkpoint from before the start is too low until a review has read
+    // it.
     if (bytes >= MIN_BYTES || isFull) {
       groups.stream()
           .filter(each -> each.checkpoints().oldBytes() > 0)

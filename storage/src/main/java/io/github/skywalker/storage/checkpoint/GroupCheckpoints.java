@@ -247,6 +247,15 @@ public final class GroupCheckpoints {
     return sizes.getOrDefault(instance, newestBytes());
   }
 
+  /** Reads the sizes of the older checkpoints that are not known since the start. */
+  public void measureOlder() throws IOException {
+    for (long instance : instances()) {
+      if (instance != newest() && !sizes.containsKey(instance)) {
+        sizes.put(instance, manifest(instance).totalBytes());
+      }
+    }
+  }
+
   /** Returns the part of {@link #newestBytes} that consists of events. */
   public long eventBytes() {
     CheckpointSize known = measured;

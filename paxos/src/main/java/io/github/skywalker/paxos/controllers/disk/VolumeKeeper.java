@@ -337,6 +337,9 @@ public final class VolumeKeeper {
     boolean withFreeable = detail == Detail.REVIEW;
     CheckpointScheduler checkpoints = parts.checkpoints();
     CheckpointSpace space = checkpoints.space();
+    if (withFreeable) {
+      space.measureOld();
+    }
     Applier applier = group.applier();
     boolean hasFiles = applier.storesOwnState();
     return new GroupUsage(
