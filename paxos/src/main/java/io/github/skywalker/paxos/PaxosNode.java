@@ -271,6 +271,7 @@ public final class PaxosNode implements Node {
             new ManagedRegistry(nodeGroups, peers.hosted),
             backups,
             nodeGroups.monitors.links,
+            nodeGroups.services.results(),
             nodeGroups.balancer::prefer,
             this::predatesFormat4);
     peers.router.handle(

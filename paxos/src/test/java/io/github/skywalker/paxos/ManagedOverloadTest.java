@@ -254,4 +254,21 @@ final class ManagedOverloadTest {
       }
     }
   }
+
+  @Test
+  void theStatisticsOfANodeCountTheProposalsThatItRefusesAsASender() throws IOException {
+    try (ManagedCluster cluster = start(10, 20)) {
+      GroupHandle group = cluster.node(0).group("a");
+      group.create(TYPE, 3).join();
+      cluster.awaitSettled(0, layout -> true);
+      Results results = new Results();
+
+      for (int i = 0; i < 50; i++) {
+        results.propose(group);
+      }
+
+      assertEquals(30, results.await().count(Status.OVERLOADED));
+      assertEquals(30, cluster.node(0).statistics().proposals().results().get(Status.OVERLOADED));
+    }
+  }
 }

@@ -11,6 +11,7 @@ import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -24,15 +25,22 @@ public final class NodeSender implements RequestSender {
   private final KnownGroups groups;
   private final IntFunction<RequestRouter<?>> routers;
   private final HeldProposals held;
+  private final Consumer<ProposeResult> refusals;
 
   /**
    * Creates a sender.
    *
    * @param routers returns the router of a group by its id. That of id 0 also takes names.
    * @param loop the loop of that router
+   * @param refusals counts the proposals that reach no replica because they are refused at once
    */
   public NodeSender(
-      KnownGroups groups, IntFunction<RequestRouter<?>> routers, RunLoop loop, Clock clock) {
+      KnownGroups groups,
+      IntFunction<RequestRouter<?>> routers,
+      RunLoop loop,
+      Clock clock,
+      Consumer<ProposeResult> refusals) {
+    this.refusals = refusals;
     this.groups = groups;
     this.routers = routers;
     this.held = new HeldProposals(groups, routers, loop, clock);
@@ -64,6 +72,9 @@ public final class NodeSender implements RequestSender {
       refusal = routers.apply(key.id()).intakeOf(key).propose(proposal, limits);
     } else {
       refusal = held.add(proposal);
+    }
+    if (refusal != null) {
+      refusals.accept(refusal);
     }
     proposal.reportIfRefused(refusal);
   }

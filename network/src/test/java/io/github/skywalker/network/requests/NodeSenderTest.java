@@ -28,7 +28,8 @@ final class NodeSenderTest {
   private final List<CompletableFuture<Void>> catchUps = new ArrayList<>();
   private final RequestRouter<String> router =
       new RequestRouter<>(loop, loop, new Replica(), loop, new RequestRouter.Limits(4, 100), 1);
-  private final NodeSender sender = new NodeSender(new Copy(), id -> router, loop, loop);
+  private final NodeSender sender =
+      new NodeSender(new Copy(), id -> router, loop, loop, refusal -> {});
   private boolean isKnown;
   private boolean isOld;
   private boolean isSilent;

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.controllers.replicas.FormerVotes;
 import io.github.skywalker.paxos.controllers.replicas.LocalReplicas;
 import io.github.skywalker.paxos.controllers.replicas.OpenFailures;
 import io.github.skywalker.paxos.controllers.replicas.ReplicaRemoval;
+import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLabels;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
@@ -73,6 +74,7 @@ public final class ManagedNode {
       HostedGroups groups,
       NodeCheckpoints checkpoints,
       LinkWatch links,
+      ResultCounter results,
       Consumer<MasterPreferences> balancer,
       IntPredicate isOlder) {
     NodeOptions options = resources.options();
@@ -90,7 +92,7 @@ public final class ManagedNode {
     FeedRequests feedRequests = new FeedRequests(resources, view, nearest);
     NewGroups newGroups = new NewGroups(view, clock);
     RequestServer server = new RequestServer(resources, view, nearest, feedRequests, newGroups);
-    NodeRouters routers = new NodeRouters(resources, network, view, server);
+    NodeRouters routers = new NodeRouters(resources, network, view, server, results);
     CatalogLoading loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
 

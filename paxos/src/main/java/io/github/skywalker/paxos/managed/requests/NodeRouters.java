@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -73,7 +74,11 @@ public final class NodeRouters {
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
 
   public NodeRouters(
-      NodeResources resources, Network network, ClusterView view, RequestServer server) {
+      NodeResources resources,
+      Network network,
+      ClusterView view,
+      RequestServer server,
+      ResultCounter results) {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();
     this.self = view.self();
@@ -115,7 +120,7 @@ public final class NodeRouters {
             ~seed);
     ofCatalog.all.add(catalog);
     this.groups = new GroupsInCatalog(view, options.lease().multipliedBy(2));
-    this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock);
+    this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
   }
 
