@@ -234,7 +234,7 @@ final class DiskSpaceTest {
 
     world.diskBytes = world.usedPages.bytes() + RESERVE_BYTES + 3L * SEGMENT_BYTES;
     if (restarts) {
-      world.diskBytes -= 2L * SEGMENT_BYTES;
+      world.diskBytes = world.usedPages.bytes() + RESERVE_BYTES + SEGMENT_BYTES;
       cluster.stop(1);
       cluster.start(1);
     } else {
