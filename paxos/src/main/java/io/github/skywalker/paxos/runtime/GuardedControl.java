@@ -61,7 +61,7 @@ public final class GuardedControl implements InvocationHandler {
     try {
       result = method.invoke(target, arguments);
     } catch (InvocationTargetException failed) {
-      throw label(failed.getCause());
+      throw label(failed.getTargetException());
     }
     if (result instanceof CompletableFuture<?> future) {
       CompletableFuture<?> labeled = labels.exist() ? label(future) : future;
