@@ -1,15 +1,21 @@
 package io.github.skywalker.machine.rocksdb;
 
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Bounds the number of open databases of an engine, and their open files. A database that opens
- * closes those that have been idle longest. It never waits for a place, because two databases could
- * wait for each other. So the bounds are exceeded while all others are in use. Thread: any.
+ * closes those that have been idle longest. While all others are in use, it waits for a place. Two
+ * databases could wait for each other, so one in each second gets a place beyond the bounds.
+ * Thread: any.
  */
 final class OpenDatabases {
 
@@ -25,6 +31,11 @@ final class OpenDatabases {
   /** The first databases are created at once, so that a wrong directory fails the start. */
   private static final int CREATED_AT_ONCE = 16;
 
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The period in which the first waiting database tries again. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private record Candidate(DatabaseHandle database, long idleNanos) {}
 
   private final int maxDatabases;
@@ -34,6 +45,12 @@ final class OpenDatabases {
   private final Map<DatabaseHandle, Integer> open = new HashMap<>();
 
   private int files;
+
+  /** So many databases may be open whatever the bounds say, until these hold again. */
+  private int tolerated;
+
+  /** Held by the first of the databases that wait for a place. */
+  private final ReentrantLock turn = new ReentrantLock(true);
 
   /** Whether new tables have exceeded the bound of files. */
   private final AtomicBoolean isOutgrown = new AtomicBoolean();
@@ -45,18 +62,53 @@ final class OpenDatabases {
 
   /** Returns whether a new database should be created only at its first use. */
   synchronized boolean hasMany() {
-    return open.size() >= Math.min(maxDatabases, CREATED_AT_ONCE) || files + OWN_FILES > maxFiles;
+    return open.size() >= CREATED_AT_ONCE || !hasRoomFor(1);
   }
 
   /** Gives a place to a database that is about to open. */
   void take(DatabaseHandle database) {
-    add(database);
-    closeOthers(database);
+    if (turn.isLocked() || !tryTake(database)) {
+      turn.lock();
+      try {
+        awaitPlace(database);
+      } finally {
+        turn.unlock();
+      }
+    }
   }
 
-  private synchronized void add(DatabaseHandle database) {
+  private void awaitPlace(DatabaseHandle database) {
+    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    while (!tryTake(database)) {
+      if (System.nanoTime() - deadline >= 0 || database.isStopping()) {
+        addBeyondBounds(database);
+        return;
+      }
+      Uninterruptibles.sleepUninterruptibly(RETRY_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private boolean tryTake(DatabaseHandle database) {
+    if (!closeOthers(database, 1)) { // A wait would not give the disk more space.
+      addBeyondBounds(database);
+      return true;
+    }
+    return tryAdd(database);
+  }
+
+  private synchronized boolean tryAdd(DatabaseHandle database) {
+    tolerated = hasRoomFor(1) ? 0 : tolerated;
+    if (!hasRoomFor(1) && open.size() >= tolerated) {
+      return false;
+    }
     open.put(database, OWN_FILES);
     files += OWN_FILES;
+    return true;
+  }
+
+  private synchronized void addBeyondBounds(DatabaseHandle database) {
+    tolerated = open.size() + 1;
+    checkState(tryAdd(database));
   }
 
   /** Counts the tables of all open databases. */
@@ -75,7 +127,7 @@ final class OpenDatabases {
   private synchronized void setFiles(DatabaseHandle database, int needed) {
     Integer before = open.replace(database, needed);
     files += before == null ? 0 : needed - before;
-    if (before != null && needed > before && isExceeded()) {
+    if (before != null && needed > before && !hasRoomFor(0)) {
       isOutgrown.set(true);
     }
   }
@@ -83,18 +135,20 @@ final class OpenDatabases {
   /** Closes other databases if the tables have grown beyond the bound. Called for each use. */
   void makeRoom(DatabaseHandle user) {
     if (isOutgrown.get() && isOutgrown.getAndSet(false)) {
-      closeOthers(user);
+      var unused = closeOthers(user, 0);
     }
   }
 
-  private void closeOthers(DatabaseHandle user) {
+  /** Closes idle databases until further ones fit. Returns false if a flush has prevented that. */
+  private boolean closeOthers(DatabaseHandle user, int further) {
     int failures = 0;
-    for (Candidate idle : isExceeded() ? longestIdleFirst(user) : List.<Candidate>of()) {
-      if (failures == MAX_FAILURES || !isExceeded()) {
+    for (Candidate idle : hasRoomFor(further) ? List.<Candidate>of() : longestIdleFirst(user)) {
+      if (failures == MAX_FAILURES || hasRoomFor(further)) {
         break;
       }
       failures += idle.database.closeIfIdle() == DatabaseHandle.Yield.FAILED ? 1 : 0;
     }
+    return failures == 0 || hasRoomFor(further);
   }
 
   private List<Candidate> longestIdleFirst(DatabaseHandle except) {
@@ -110,8 +164,8 @@ final class OpenDatabases {
     return List.copyOf(open.keySet());
   }
 
-  private synchronized boolean isExceeded() {
-    return open.size() > maxDatabases || files > maxFiles;
+  private synchronized boolean hasRoomFor(int further) {
+    return open.size() + further <= maxDatabases && files + further * OWN_FILES <= maxFiles;
   }
 
   synchronized void free(DatabaseHandle database) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.util.concurrent.Futures;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,6 +195,27 @@ class OpenDatabasesTest {
 
     assertEquals(List.of(1, 2), open());
     assertEquals("early", read(1));
+  }
+
+  @Test
+  void aDatabaseWaitsForAPlaceWhileSnapshotsHoldAll() {
+    writeAll();
+    RocksSnapshot first = databases.get(2).snapshot();
+    try (RocksSnapshot second = databases.get(3).snapshot()) {
+      assertEquals("2 at 12", text(first.get(KEY)));
+      assertEquals("3 at 13", text(second.get(KEY)));
+      FutureTask<String> waiting = new FutureTask<>(() -> read(0));
+      Thread reader = new Thread(waiting);
+      reader.start();
+      while (reader.getState() != Thread.State.TIMED_WAITING) {
+        assertFalse(waiting.isDone());
+        Thread.onSpinWait();
+      }
+      first.close();
+
+      assertEquals("0 at 10", Futures.getUnchecked(waiting));
+      assertEquals(List.of(0, 3), open());
+    }
   }
 
   @Test
