@@ -96,8 +96,10 @@ final class AnswerDelays {
     peers.forEach(
         (node, peer) -> {
           long delay = peer.delay();
+          // When a load begins, the median rises sooner than the means that it is compared with.
+          long lasting = Math.min(delay, peer.meanDelay());
           if (delay > Math.max(MIN_DELAY_NANOS, leaseNanos / 20)
-              && delay / FACTOR > Math.max(usualDelay(node), ownDelay)) {
+              && lasting / FACTOR > Math.max(usualDelay(node), ownDelay)) {
             slow.put(node, (int) Math.min(Integer.MAX_VALUE, delay / 1_000_000));
           }
         });

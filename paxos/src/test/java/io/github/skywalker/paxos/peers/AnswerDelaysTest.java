@@ -53,6 +53,14 @@ class AnswerDelaysTest {
   }
 
   @Test
+  void noPeerIsSlowWhenALoadOnAllHasLastedForHalfOfTheAnswers() {
+    beat(10, 1, 1);
+    beat(3, 251, 1);
+    beat(2, 251, 251);
+    assertEquals(Map.of(), delays.slowPeers());
+  }
+
+  @Test
   void aNodeThatIsLateItselfCallsNoPeerSlow() {
     beat(10, 1, 1);
     beat(10, 400, 1);
