@@ -74,6 +74,7 @@ final class SilentWaiterTest {
   void theReplicaIsReplacedOnlyAfterADecision() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       int waiter = stopWaitingNode(lab);
+      String stays = lab.cluster.catalog(1).withNames("the replica on node " + waiter + " stays");
       lab.start(3);
       Wait.seconds(90)
           .until(
@@ -82,7 +83,7 @@ final class SilentWaiterTest {
                       .map(node -> node.health().warnings())
                       .toList()
                       .toString(),
-              all -> all.contains("the replica on node " + waiter + " stays"));
+              all -> all.contains(stays));
       assertTrue(lab.report(1).membership().contains(waiter));
       assertFalse(lab.cluster.node(3).groups().contains(lab.group));
 

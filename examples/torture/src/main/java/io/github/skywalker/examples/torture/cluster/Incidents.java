@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public final class Incidents {
 
   private static final Pattern HALT =
-      Pattern.compile("Group \\d+ halts on node|halts all its groups");
+      Pattern.compile("Group .+ halts on node|halts all its groups");
 
   /** The errors that the library logs if it finds that replicas differ. Nothing excuses them. */
   private static final Pattern DIVERGENCE =

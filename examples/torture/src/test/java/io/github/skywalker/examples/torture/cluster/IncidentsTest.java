@@ -50,7 +50,7 @@ class IncidentsTest {
     }
     assertEquals(List.of(), results.wrong());
 
-    incidents.printed(2, "Group 0 halts on node 2: a file is damaged.");
+    incidents.printed(2, "Group \"slots-0\" halts on node 127.0.0.1:7002: a file is damaged.");
     exits(2, HALTED);
     assertEquals(2, results.wrong().size());
   }
