@@ -6,7 +6,6 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  * time. So the backup alternates with pauses of equal length, and that work affects both alike. Run
  * it with {@code -Dtest=BackupMeasurement}. {@code -Dmebibytes=1024} sets the size of the data.
  */
-@Tag("real-time")
 class BackupMeasurement {
   private static final int MEBIBYTES = Integer.getInteger("mebibytes", 1024);
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
