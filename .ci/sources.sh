@@ -1,0 +1,56 @@
+# The sources on which a step of .ci/full depends. The script that sources this file works in the root of the repository.
+
+# The hash and the path of each file that Git does not ignore. They are read once, so that a result belongs to the sources that
+# were built, also if a file changes during the run.
+all_paths="$(comm -23 <(git ls-files --cached --others --exclude-standard | sort) <(git ls-files --deleted | sort))"
+all_sources="$(paste <(git hash-object --stdin-paths <<< "$all_paths") - <<< "$all_paths")"
+
+# The following functions are filters for lines of $all_sources.
+with_path() { PATTERN="$1" awk -F '\t' '$2 ~ ENVIRON["PATTERN"]'; }
+without_path() { # arguments: a pattern, and optionally one for paths that stay all the same
+  PATTERN="$1" KEPT="${2:-^$}" awk -F '\t' '$2 !~ ENVIRON["PATTERN"] || $2 ~ ENVIRON["KEPT"]'
+}
+
+# Keeps the modules of a part. A part that is not named here depends on all modules.
+modules_of_part() { # argument: the name of the part
+  case "$1" in
+    model) with_path '^(\.ci/|\.mvn/|pom\.xml$|paxos/pom\.xml$|paxos/src/test/.*model/|util/.*/Jvm\.java$)' ;;
+    variants | seeds | library | browser | long-library) without_path '^examples/' ;;
+    journey | long-journey | queues) without_path '^examples/' '^examples/(pom\.xml$|service/|journey/)' ;;
+    *) cat ;;
+  esac
+}
+
+# Of the tests of other modules, keeps only the helpers and resources that those modules share in a test jar.
+tests_of_module() { # argument: the module
+  local sharing
+  sharing="$(git grep -lF '<goal>test-jar' -- '*/pom.xml' | sed 's,/pom\.xml$,,' | paste -sd '|')"
+  without_path '/src/test/' "^($1|$sharing)/src/" | without_path 'Test\.java$' "^$1/src/"
+}
+
+# Keeps a page only if one of the remaining tests that the gate leaves out has its file name.
+pages_of_tests() {
+  local sources pages
+  sources="$(cat)"
+  pages="$(with_path 'Test\.java$' <<< "$sources" | cut -f 2 | xargs -rd '\n' grep -lE '@Tag\("(extended|long|upgrade)"\)' \
+    | xargs -rd '\n' sed -nE 's,.*["/]([A-Za-z-]+\.md)".*,\1,p' | sort -u | paste -sd '|' || true)"
+  without_path '\.md$|/docs/.*\.(svg|png)$' "(^|/)(${pages:-none})\$" <<< "$sources"
+}
+
+# Prints the sources of a step. The scripts that only start steps are left out, because the key has the command of the step.
+sources_of() { # arguments: name of the part, command of the step
+  local sources
+  sources="$(modules_of_part "$1" <<< "$all_sources" | without_path '^\.ci/(full|sources\.sh|run|changed-tests|explore)$')"
+  if [[ "$*" =~ \ -pl\ ([a-z/]+)\ surefire:test ]]; then
+    sources="$(tests_of_module "${BASH_REMATCH[1]}" <<< "$sources")"
+  fi
+  case "$1" in
+    archives | publish) echo "$sources" ;; # They contain or use pages.
+    *) pages_of_tests <<< "$sources" ;;
+  esac
+}
+
+# Prints a key that changes with the command of a step and with each of its sources.
+key_of() { # arguments: name of the part, command of the step
+  { echo "$*" && sources_of "$@"; } | git hash-object --stdin | cut -c 1-12
+}

@@ -1,0 +1,102 @@
+package io.github.skywalker.examples.architecture;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks which edits discard the result of a step of the full run. It needs Git. */
+@Tag("lint")
+@EnabledOnOs(OS.LINUX)
+class StepSourcesTest {
+
+  private static final Path SOURCES = Path.of("../../.ci/sources.sh").toAbsolutePath();
+
+  private static final String JOURNEY = "journey tests name -- -pl examples/journey surefire:test";
+
+  private static final List<String> OF_JOURNEY =
+      List.of(
+          ".ci/steps.sh",
+          "examples/journey/docs/read.md",
+          "examples/journey/src/main/java/Server.java",
+          "examples/journey/src/test/java/ServerTest.java",
+          "paxos/pom.xml",
+          "paxos/src/main/java/Node.java",
+          "paxos/src/test/java/Cluster.java");
+
+  private static final List<String> OTHERS =
+      List.of(
+          ".ci/run",
+          "README.md",
+          "examples/saber/src/main/java/Server.java",
+          "paxos/src/test/java/NodeTest.java",
+          "paxos/testkit/src/test/resources/seeds.txt");
+
+  @TempDir Path root;
+
+  @BeforeEach
+  void writeSources() throws IOException {
+    for (List<String> files : List.of(OF_JOURNEY, OTHERS)) {
+      for (String file : files) {
+        write(file, "");
+      }
+    }
+    write("paxos/pom.xml", "<goal>test-jar</goal>");
+    write("examples/journey/src/test/java/ServerTest.java", "@Tag(\"long\") \"docs/read.md\"");
+  }
+
+  @Test
+  void aStepDependsOnItsTestsOnTheirPagesOnTheLibraryAndOnSharedHelpers() throws Exception {
+    assertEquals(OF_JOURNEY, run("sources_of " + JOURNEY + " | cut -f 2").lines().toList());
+  }
+
+  @Test
+  void aScriptThatUsesPagesDependsOnThemAndOnAllModules() throws Exception {
+    assertEquals(
+        OF_JOURNEY.size() + OTHERS.size() - 1,
+        run("sources_of publish check publish .ci/publish").lines().count());
+  }
+
+  @Test
+  void onlyItsSourcesAndItsCommandChangeTheKeyOfAStep() throws Exception {
+    String key = run("key_of " + JOURNEY);
+
+    for (String file : OTHERS) {
+      write(file, "edited");
+    }
+    assertEquals(key, run("key_of " + JOURNEY));
+    assertNotEquals(key, run("key_of " + JOURNEY + " -Dtest=ServerTest"));
+
+    write("paxos/src/main/java/Node.java", "edited");
+    assertNotEquals(key, run("key_of " + JOURNEY));
+  }
+
+  private void write(String file, String text) throws IOException {
+    Path path = root.resolve(file);
+    Files.createDirectories(path.getParent());
+    Files.writeString(path, text);
+  }
+
+  private String run(String command) throws Exception {
+    String script =
+        "set -euo pipefail; export LC_ALL=C; git init -q 2> /dev/null; git add .; source \"$0\"; ";
+    Process bash =
+        new ProcessBuilder("bash", "-c", script + command, SOURCES.toString())
+            .directory(root.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, bash.waitFor(), output);
+    return output;
+  }
+}
