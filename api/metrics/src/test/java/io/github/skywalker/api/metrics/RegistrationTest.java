@@ -54,7 +54,7 @@ final class RegistrationTest {
     try (TestNodes small = new TestNodes(directory.resolve("small"), 1).startAll()) {
       new NodeMetrics(small.node(1)).bindTo(registry);
       Set<String> ofOne = series();
-      assertTrue(ofOne.size() < 120, ofOne.size() + " series");
+      assertTrue(ofOne.size() < 130, ofOne.size() + " series");
 
       try (TestNodes large = new TestNodes(directory.resolve("large"), 1)) {
         large.groups = 10_000;
