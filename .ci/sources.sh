@@ -28,21 +28,31 @@ tests_of_module() { # argument: the module
   without_path '/src/test/' "^($1|$sharing)/src/" | without_path 'Test\.java$' "^$1/src/"
 }
 
-# Keeps a page only if one of the remaining tests that the gate leaves out has its file name.
+# Prints a pattern for each page that a test names: the page of that name in its module if there is one, and otherwise all.
+pages_named_by() { # argument: the source of the test
+  local module="${1%%/src/*}" page
+  for page in $(sed -nE 's,.*"([A-Za-z./-]+\.md)".*,\1,p' "$1"); do
+    [[ "$page" != ../* && -f "$module/$page" ]] && echo "^$module/$page" || echo "(^|/)${page##*/}"
+  done
+}
+
+# Keeps a page only if one of the remaining tests that the gate leaves out names it.
 pages_of_tests() {
-  local sources pages
+  local sources test pages
   sources="$(cat)"
   pages="$(with_path 'Test\.java$' <<< "$sources" | cut -f 2 | xargs -rd '\n' grep -lE '@Tag\("(extended|long|upgrade)"\)' \
-    | xargs -rd '\n' sed -nE 's,.*["/]([A-Za-z-]+\.md)".*,\1,p' | sort -u | paste -sd '|' || true)"
-  without_path '\.md$|/docs/.*\.(svg|png)$' "(^|/)(${pages:-none})\$" <<< "$sources"
+    | xargs -rd '\n' grep -lF '.md"' | while read -r test; do pages_named_by "$test"; done | paste -sd '|' || true)"
+  without_path '\.md$|/docs/.*\.(svg|png)$' "(${pages:-none})\$" <<< "$sources"
 }
 
 # Prints the sources of a step. The scripts that only start steps are left out, because the key has the command of the step.
 sources_of() { # arguments: name of the part, command of the step
   local sources
-  sources="$(modules_of_part "$1" <<< "$all_sources" | without_path '^\.ci/(full|sources\.sh|run|changed-tests|explore)$')"
+  sources="$(modules_of_part "$1" <<< "$all_sources" | without_path '^\.ci/(full|passed|sources\.sh|run|changed-tests|explore)$')"
   if [[ "$*" =~ \ -pl\ ([a-z/]+)\ surefire:test ]]; then
     sources="$(tests_of_module "${BASH_REMATCH[1]}" <<< "$sources")"
+  else # These steps run no test classes of the other modules.
+    sources="$(without_path 'Test\.java$' '^examples/(versions|reports/typical)/' <<< "$sources")"
   fi
   case "$1" in
     archives | publish) echo "$sources" ;; # They contain or use pages.

@@ -2,7 +2,9 @@ package io.github.skywalker.examples.architecture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +38,9 @@ class StepSourcesTest {
 
   private static final List<String> OTHERS =
       List.of(
+          ".ci/passed",
           ".ci/run",
-          "README.md",
+          "docs/read.md",
           "examples/saber/src/main/java/Server.java",
           "paxos/src/test/java/NodeTest.java",
           "paxos/testkit/src/test/resources/seeds.txt");
@@ -61,10 +64,13 @@ class StepSourcesTest {
   }
 
   @Test
-  void aScriptThatUsesPagesDependsOnThemAndOnAllModules() throws Exception {
-    assertEquals(
-        OF_JOURNEY.size() + OTHERS.size() - 1,
-        run("sources_of publish check publish .ci/publish").lines().count());
+  void aScriptThatUsesPagesDependsOnThemAndOnAllModulesButOnNoTestClass() throws Exception {
+    List<String> sources =
+        run("sources_of publish check publish .ci/publish | cut -f 2").lines().toList();
+
+    assertTrue(sources.contains("docs/read.md"));
+    assertTrue(sources.contains("examples/saber/src/main/java/Server.java"));
+    assertFalse(sources.contains("paxos/src/test/java/NodeTest.java"));
   }
 
   @Test
