@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The wait of a replica at a command that has thrown. The surveys show whether another replica has
@@ -36,14 +38,20 @@ final class CommandWait {
     this.reason = failure.describe() + advice(failure, now.hasFormat());
   }
 
+  /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
+  private static String localAdvice(@Nullable Throwable thrown) {
+    if (thrown != null && ProcessShortage.isCauseOf(thrown)) {
+      return ". If this process lacks open files, memory or permissions, correct only this node."
+          + " Otherwise,";
+    }
+    return thrown instanceof IOException || thrown instanceof UncheckedIOException
+        ? ". If a file or the disk of this node is the cause, repair only this node. Otherwise,"
+        : ";";
+  }
+
   private static String advice(MachineFailure failure, boolean canSkip) {
-    boolean mayBeLocal =
-        failure.thrown() instanceof IOException || failure.thrown() instanceof UncheckedIOException;
     String mend =
-        (mayBeLocal
-                ? ". If a file or the disk of this node is the cause, repair only this node."
-                    + " Otherwise,"
-                : ";")
+        localAdvice(failure.thrown())
             + " all nodes execute the same value, so the group probably halts on each of them";
     if (!canSkip) {
       return mend;

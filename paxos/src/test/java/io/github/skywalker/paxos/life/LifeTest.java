@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.life.Setup.Origin;
 import io.github.skywalker.paxos.life.Survey.Answer;
 import io.github.skywalker.paxos.life.Survey.Machines;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.util.ExceptionText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -373,6 +374,20 @@ final class LifeTest {
     }
     rebuilds(done(), "AskReplicas");
     loadsReceivedState();
+  }
+
+  @Test
+  void theAdviceNamesAShortageOfTheProcess() {
+    start(Origin.TYPE);
+    Exception shortage = new IllegalStateException("000012.sst: Too many open files");
+    expect(
+        new LifeEvent.StateUnavailable(
+            new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
+        State.WAITING,
+        "KeepLog SetTimer AskReplicas");
+
+    String reason = life.view().reason();
+    assertTrue(reason.contains("lacks open files, memory or permissions, correct only"), reason);
   }
 
   @Test
