@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.tool;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.admin.AdminOptions;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.security.Security;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -144,18 +147,28 @@ public final class ServerLifetime {
    * rebuilt needs one only for new machines.
    */
   static @Nullable String findFailure(Node node) {
-    for (int group : node.groups()) {
+    for (int group : groupsWithProblems(node.health())) {
       GroupReport report;
       try {
         report = node.report(group);
       } catch (NodeException hasLeft) {
-        continue; // A managed group has moved to another node meanwhile.
+        continue; // The group is not open, or has moved to another node meanwhile.
       }
       if (report.needsRestart() && !isManaged(node, group)) {
-        return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
+        return (group == Catalog.GROUP ? "the catalog" : "group " + group)
+            + " has halted: "
+            + report.haltReason().orElse("see the log");
       }
     }
     return null;
+  }
+
+  /** A halted catalog is only a warning, because the other groups serve without it. */
+  private static SortedSet<Integer> groupsWithProblems(Health health) {
+    SortedSet<Integer> groups = new TreeSet<>();
+    health.problems().forEach(problem -> groups.addAll(problem.groups()));
+    health.warnings().forEach(warning -> groups.addAll(warning.groups()));
+    return groups;
   }
 
   private static boolean isManaged(Node node, int group) {

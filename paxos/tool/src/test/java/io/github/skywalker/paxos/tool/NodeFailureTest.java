@@ -1,12 +1,14 @@
 package io.github.skywalker.paxos.tool;
 
 import static io.github.skywalker.paxos.tool.ServerLifetime.findFailure;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -17,8 +19,12 @@ import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -85,6 +91,47 @@ class NodeFailureTest {
               result -> result.status() == Status.OK);
       Await.seconds(30).until(() -> String.valueOf(findFailure(node)).contains("is skipped"));
     }
+  }
+
+  @Test
+  void theCheckReadsNoHealthyGroupAndNoticesTheClose() throws Exception {
+    Node node = PaxosNode.start(options().group(group(0, execution -> "", self)).build());
+    try (node) {
+      node.ready().join();
+      List<String> calls = new ArrayList<>();
+      InvocationHandler noting =
+          (proxy, method, arguments) -> {
+            calls.add(method.getName());
+            return method.invoke(node, arguments);
+          };
+      Class<?>[] types = {Node.class};
+
+      assertNull(
+          findFailure((Node) Proxy.newProxyInstance(Node.class.getClassLoader(), types, noting)));
+      assertEquals(List.of("health"), calls);
+    }
+    String failure = String.valueOf(findFailure(node));
+    assertTrue(failure.startsWith("group 0 has halted"), failure);
+  }
+
+  @Test
+  void aManagedNodeNamesTheCatalog() throws Exception {
+    String address = "127.0.0.1:" + self.port();
+    ManagedOptions cluster =
+        ManagedOptions.builder()
+            .address(address)
+            .join(address)
+            .foundingDelay(Duration.ZERO)
+            .groupType("empty", group -> group.machine(execution -> ""))
+            .build();
+    Node node =
+        PaxosNode.start(NodeOptions.builder().managed(cluster).dataDirectory(directory).build());
+    try (node) {
+      node.ready().thenCompose(ready -> node.group("one").create("empty", 1)).join();
+      assertNull(findFailure(node));
+    }
+    String failure = String.valueOf(findFailure(node));
+    assertTrue(failure.startsWith("the catalog has halted"), failure);
   }
 
   @Test
