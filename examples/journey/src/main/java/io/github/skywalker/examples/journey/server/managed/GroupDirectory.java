@@ -257,6 +257,12 @@ public final class GroupDirectory implements AutoCloseable {
     return placed.get(id);
   }
 
+  /** Returns a group in the words of the library's log: by its name, if that is known. */
+  public String describe(int id) {
+    Layout.Group group = placed.get(id);
+    return "group " + (group == null ? id : '"' + group.name() + '"');
+  }
+
   Collection<Layout.Group> placements() {
     return placed.values();
   }

@@ -143,7 +143,7 @@ public final class Resharder {
             () -> {
               try {
                 repeat(
-                    "Moving the slots of group " + replica.id(),
+                    "Moving the slots of " + cluster.describe(replica.id()),
                     mover::moveAll,
                     () -> SlotMover.isNeeded(cluster, replica));
               } finally {

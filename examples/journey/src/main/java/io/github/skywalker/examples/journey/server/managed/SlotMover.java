@@ -188,7 +188,8 @@ final class SlotMover {
     } else if (!proposer.endsWithin(batch, limit.millis())) {
       // A sealed copy takes no more changes, so the slots are served again in a new attempt.
       limit.raise();
-      throw new TimeoutException("group " + target + " has not taken the last records in time");
+      throw new TimeoutException(
+          cluster.describe(target) + " has not taken the last records in time");
     }
   }
 

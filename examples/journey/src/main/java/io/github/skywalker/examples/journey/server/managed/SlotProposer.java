@@ -36,8 +36,7 @@ final class SlotProposer {
             result -> {
               if (!(result.output() instanceof byte[] output)) {
                 throw new IllegalStateException(
-                    "group "
-                        + id
+                    cluster.describe(id)
                         + " "
                         + Store.UNAVAILABLE
                         + ": "
@@ -62,7 +61,7 @@ final class SlotProposer {
         .thenApply(
             result -> {
               if (!result.refusal().isEmpty()) {
-                throw new IllegalStateException("group " + id + ": " + result.refusal());
+                throw new IllegalStateException(cluster.describe(id) + ": " + result.refusal());
               }
               return requireNonNull(result.state());
             });

@@ -31,7 +31,7 @@ record LongReplyFetch(GroupDirectory cluster, int id, long number, Replies frame
         : fetchRest()
             .exceptionally(
                 failure -> {
-                  log.warn("Cannot get a long reply from group {}", id, failure);
+                  log.warn("Cannot get a long reply from {}", cluster.describe(id), failure);
                   return Replies.refused(LOST);
                 });
   }
