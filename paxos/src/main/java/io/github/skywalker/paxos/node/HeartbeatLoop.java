@@ -154,9 +154,23 @@ final class HeartbeatLoop {
         () -> {
           if (!stopped) {
             stopped = true;
-            heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
+            sendToAll();
           }
         });
+  }
+
+  /** Sends an extra heartbeat to all peers. Thread: any. */
+  void beatNow() {
+    loop.execute(
+        () -> {
+          if (!stopped) {
+            sendToAll();
+          }
+        });
+  }
+
+  private void sendToAll() {
+    heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
   }
 
   /**
@@ -182,7 +196,7 @@ final class HeartbeatLoop {
 
   private void sendAndControl() {
     collectChanges();
-    heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
+    sendToAll();
     if (!timeTold && clocks.isUsed()) {
       timeTold = true;
       events.heldGrantChanged(PeerEvents.ALL_PEERS);

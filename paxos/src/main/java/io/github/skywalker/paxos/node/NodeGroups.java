@@ -89,7 +89,7 @@ public final class NodeGroups {
             new ResultCounter(options.observer()),
             probe,
             new AtomicReference<>(CatalogFacts.NONE));
-    this.space = new VolumeKeeper(services, open);
+    this.space = new VolumeKeeper(services, open, this::announceFullDisk);
     this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::progressed);
     this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
@@ -223,6 +223,11 @@ public final class NodeGroups {
     return found == null
         ? CompletableFuture.completedFuture(ProposalCheck.notOpen(resources.nodeId(), group, false))
         : found.transferMaster(successor);
+  }
+
+  /** A master marks values at once, so the other nodes need the cause for their results. */
+  private void announceFullDisk() {
+    heartbeatLoop.beatNow();
   }
 
   private void progressed(Group group) {

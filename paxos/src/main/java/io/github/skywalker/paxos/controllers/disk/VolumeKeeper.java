@@ -71,6 +71,7 @@ public final class VolumeKeeper {
   private final CheckpointTurns turns;
   private final VolumePlan plan;
   private final MachineShare share;
+  private final Runnable onFull;
   private final UsageSums sums = new UsageSums();
   private final Tally<GroupUsage> tally;
 
@@ -89,8 +90,14 @@ public final class VolumeKeeper {
   private long reviewAt;
   private boolean isTrimmingLogged;
 
-  /** Creates the keeper of a node, with a view of its open groups. */
-  public VolumeKeeper(NodeServices services, Map<Integer, Group> groups) {
+  /**
+   * Creates the keeper of a node.
+   *
+   * @param groups a view of its open groups
+   * @param onFull runs when the disk has become full
+   */
+  public VolumeKeeper(NodeServices services, Map<Integer, Group> groups, Runnable onFull) {
+    this.onFull = onFull;
     NodeOptions options = services.resources().options();
     this.resources = services.resources();
     this.self = options.self();
@@ -299,6 +306,7 @@ public final class VolumeKeeper {
       fullDisks.set(self.nodeId(), plan.space(), plan.contents());
     }
     if (isFull && !wasFull) {
+      onFull.run();
       log.warn("Node {}: {}.", self, warning());
     } else if (wasFull && !isFull) {
       log.warn("Node {}: the disk has space for a larger state again.", self);
