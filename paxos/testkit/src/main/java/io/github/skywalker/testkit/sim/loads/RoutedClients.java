@@ -23,9 +23,11 @@ import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +72,11 @@ public final class RoutedClients {
 
   /** The names of the groups that the actions of the agenda have used, by id. */
   private final Map<Integer, String> names = new TreeMap<>();
+
+  /** A process that has answered a proposal with the result that no group has its id. */
+  private record Absence(Sender process, int group) {}
+
+  private final Set<Absence> absences = new HashSet<>();
 
   /** The history that new groups continue; null if each has its own. */
   private GroupHistory recovered;
@@ -225,12 +232,20 @@ public final class RoutedClients {
     // The last tasks of a run give names to other ids.
     boolean hasName = names.containsKey(group) && !agenda.hasStopped();
     Way way = hasName ? TURNS.get(number % TURNS.size()) : Way.ID;
+    Absence absence = new Absence(host.process(), group);
     ProposeCallback checked =
         result -> {
           Payload.reuse(payload);
           figures.count("routed proposal: " + result.status());
-          // Nothing links the name of a deleted group to the earlier proposals to its id.
-          boolean hasNoGroup = way != Way.ID && result.status() == Status.INVALID_NODE;
+          if (way == Way.ID && hasReturned.get() && result.status() == Status.INVALID_NODE) {
+            absences.add(absence);
+          }
+          // Nothing links the name of a deleted group to the proposals to its id. A proposal to
+          // that name waits for the catalog, and a close or its deadline can end it first.
+          boolean hasNoGroup =
+              way != Way.ID
+                  && (result.status() == Status.INVALID_NODE
+                      || (result.fate() == Status.Fate.NEVER && absences.contains(absence)));
           history.answered(number, result, !hasReturned.get() || hasNoGroup);
           callback.done(result);
         };
