@@ -2,7 +2,10 @@
 
 # The hash and the path of each file that Git does not ignore. They are read once, so that a result belongs to the sources that
 # were built, also if a file changes during the run.
-all_paths="$(comm -23 <(git ls-files --cached --others --exclude-standard | sort) <(git ls-files --deleted | sort))"
+all_paths="$(
+  export LC_ALL=C # The order must be the same on all computers.
+  comm -23 <(git ls-files --cached --others --exclude-standard | sort) <(git ls-files --deleted | sort)
+)"
 all_sources="$(paste <(git hash-object --stdin-paths <<< "$all_paths") - <<< "$all_paths")"
 
 # The following functions are filters for lines of $all_sources.
