@@ -75,7 +75,7 @@ public final class ExceptionText {
   }
 
   /** Returns the words of a message that name a shortage. They contain no data of users. */
-  static Optional<String> shortageIn(String message) {
+  public static Optional<String> shortageIn(String message) {
     return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
   }
 

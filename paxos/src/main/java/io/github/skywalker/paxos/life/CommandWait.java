@@ -1,12 +1,11 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.MachineFailure;
-import io.github.skywalker.util.ProcessShortage;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The wait of a replica at a command that has thrown. The surveys show whether another replica has
@@ -39,11 +38,12 @@ final class CommandWait {
   }
 
   /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
-  private static String localAdvice(@Nullable Throwable thrown) {
-    if (thrown != null && ProcessShortage.isCauseOf(thrown)) {
+  private static String localAdvice(MachineFailure failure) {
+    if (ExceptionText.shortageIn(failure.problem()).isPresent()) {
       return ". If this process lacks open files, memory or permissions, correct only this node."
           + " Otherwise,";
     }
+    Throwable thrown = failure.thrown();
     return thrown instanceof IOException || thrown instanceof UncheckedIOException
         ? ". If a file or the disk of this node is the cause, repair only this node. Otherwise,"
         : ";";
@@ -51,7 +51,7 @@ final class CommandWait {
 
   private static String advice(MachineFailure failure, boolean canSkip) {
     String mend =
-        localAdvice(failure.thrown())
+        localAdvice(failure)
             + " all nodes execute the same value, so the group probably halts on each of them";
     if (!canSkip) {
       return mend;
