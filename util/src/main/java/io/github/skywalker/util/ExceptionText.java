@@ -1,6 +1,7 @@
 package io.github.skywalker.util;
 
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -45,6 +46,15 @@ public final class ExceptionText {
       return line(withMessages(truncate(whole, MAX_CHARACTERS, "...")));
     } catch (RuntimeException | StackOverflowError fault) {
       return name + " (its message throws " + fault.getClass().getName() + ")";
+    }
+  }
+
+  /** Returns the whole message of an exception; an empty text if it has none, or if it throws. */
+  static String rawMessage(Throwable thrown) {
+    try {
+      return Objects.requireNonNullElse(thrown.getMessage(), "");
+    } catch (RuntimeException | StackOverflowError fault) {
+      return ""; // The method "of" reports this fault.
     }
   }
 

@@ -16,7 +16,7 @@ public final class ProcessShortage {
       if (cause instanceof NoDescriptorException
           || cause instanceof AccessDeniedException
           || cause instanceof OutOfMemoryError
-          || ExceptionText.shortageIn(String.valueOf(cause.getMessage())).isPresent()) {
+          || ExceptionText.shortageIn(ExceptionText.rawMessage(cause)).isPresent()) {
         return true;
       }
       cause = cause.getCause();

@@ -1,0 +1,29 @@
+package io.github.skywalker.util;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+final class ProcessShortageTest {
+
+  private static final class Unprintable extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Unprintable(Throwable cause) {
+      super(null, cause);
+    }
+
+    @Override
+    public String getMessage() {
+      throw new IllegalStateException("no message");
+    }
+  }
+
+  @Test
+  void theCausesDecideIfAMessageThrows() {
+    assertTrue(ProcessShortage.isCauseOf(new Unprintable(new IOException("Too many open files"))));
+    assertFalse(ProcessShortage.isCauseOf(new Unprintable(new IOException("Input/output error"))));
+  }
+}
