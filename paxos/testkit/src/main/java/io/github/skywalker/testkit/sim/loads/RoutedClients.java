@@ -237,7 +237,7 @@ public final class RoutedClients {
         result -> {
           Payload.reuse(payload);
           figures.count("routed proposal: " + result.status());
-          if (way == Way.ID && hasReturned.get() && result.status() == Status.INVALID_NODE) {
+          if (way == Way.ID && hasReturned.get() && isAbsent(group, result)) {
             absences.add(absence);
           }
           // Nothing links the name of a deleted group to the proposals to its id. A proposal to
@@ -261,6 +261,11 @@ public final class RoutedClients {
       }
     }
     hasReturned.set(true);
+  }
+
+  private static boolean isAbsent(int group, ProposeResult result) {
+    return result.status() == Status.INVALID_NODE
+        && result.detail().startsWith("the cluster has no group with the id " + group + ":");
   }
 
   private void then(CompletableFuture<ProposeResult> result, ProposeCallback callback) {
