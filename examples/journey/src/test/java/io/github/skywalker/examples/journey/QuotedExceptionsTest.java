@@ -28,12 +28,12 @@ final class QuotedExceptionsTest {
   void aQueryThatThrowsIsNotTakenForAnElection() {
     assertEquals(
         "TRYAGAIN group 0 could not answer (damaged)",
-        GroupErrors.ofRead(0, new NodeException(Status.CONFLICT, "damaged")));
+        GroupErrors.ofRead("group 0", new NodeException(Status.CONFLICT, "damaged")));
   }
 
   @Test
   void anErrorHasNoMarks() {
-    String error = GroupErrors.ofProposal(0, ProposeResult.of(Status.HALTED, QUOTED));
+    String error = GroupErrors.ofProposal("group 0", ProposeResult.of(Status.HALTED, QUOTED));
 
     assertTrue(error.contains("(java.lang.Error: broken)"), error);
   }

@@ -109,7 +109,14 @@ public final class Store implements AutoCloseable {
     this.directory = directory;
     this.node = node;
     this.databases = List.copyOf(databases);
-    this.upkeep = new Upkeep(node, hosted, node::isMaster, new Upgrades(), this::scriptBytes);
+    this.upkeep =
+        new Upkeep(
+            node,
+            hosted,
+            node::isMaster,
+            group -> "group " + group,
+            new Upgrades(),
+            this::scriptBytes);
     this.coordinator = new Coordinator(this.databases, upkeep::propose);
   }
 

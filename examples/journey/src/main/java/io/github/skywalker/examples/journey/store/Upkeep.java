@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -73,6 +74,7 @@ public final class Upkeep implements AutoCloseable {
   private final Map<Integer, Database> hosted;
 
   private final IntPredicate leads;
+  private final IntFunction<String> describe;
   private final Upgrades upgrades;
 
   /** The memory that all servers offer to scripts; empty while it is unknown. */
@@ -86,12 +88,14 @@ public final class Upkeep implements AutoCloseable {
       Node node,
       Map<Integer, Database> hosted,
       IntPredicate leads,
+      IntFunction<String> describe,
       Upgrades upgrades,
       Supplier<OptionalLong> scriptBytes) {
     this.scriptBytes = scriptBytes;
     this.node = node;
     this.hosted = hosted;
     this.leads = leads;
+    this.describe = describe;
     this.upgrades = upgrades;
   }
 
@@ -100,8 +104,9 @@ public final class Upkeep implements AutoCloseable {
       Node node,
       Map<Integer, Database> hosted,
       IntPredicate leads,
+      IntFunction<String> describe,
       Supplier<OptionalLong> scriptBytes) {
-    Upkeep upkeep = new Upkeep(node, hosted, leads, Upgrades.NONE, scriptBytes);
+    Upkeep upkeep = new Upkeep(node, hosted, leads, describe, Upgrades.NONE, scriptBytes);
     upkeep.start();
     return upkeep;
   }
@@ -252,8 +257,7 @@ public final class Upkeep implements AutoCloseable {
           } else {
             answer.completeExceptionally(
                 new IllegalStateException(
-                    "group "
-                        + group
+                    describe.apply(group)
                         + " "
                         + Store.UNAVAILABLE
                         + ": "

@@ -92,7 +92,10 @@ class JoinedRepliesTest {
     assertTrue(monitor.read().endsWith("lua] \"strlen\" \"key\""));
 
     servers.stop(1);
-    Conditions.await("the refusal", () -> client.call("GET key").startsWith("-CLUSTERDOWN"));
+    String refusal = "-CLUSTERDOWN The cluster is down: group \"journey-0.";
+    Conditions.await("the refusal", () -> client.call("GET key").startsWith(refusal));
+    String ofWrite = client.call("SET key other");
+    assertTrue(ofWrite.startsWith(refusal), ofWrite);
     assertEquals("+OK", client.call("READONLY"));
     Conditions.await("a read without a lease", () -> client.call("GET key").equals("$5 value"));
   }

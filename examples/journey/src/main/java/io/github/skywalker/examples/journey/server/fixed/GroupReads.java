@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The reads of one event loop in one static group. Thread: that event loop. */
 final class GroupReads implements ReadSource {
-  private final int group;
+  private final String description;
   private final BarrierBatcher barriers;
   private final DatabaseReader reader;
 
@@ -40,13 +40,14 @@ final class GroupReads implements ReadSource {
               () -> refusal() == null)
           .handle(
               (instance, failure) ->
-                  Optional.ofNullable(failure).map(why -> GroupErrors.ofRead(group, why)));
+                  Optional.ofNullable(failure)
+                      .map(why -> GroupErrors.ofRead(StaticGroups.describe(group), why)));
     }
   }
 
   GroupReads(StaticGroups groups, int group, GroupAccess access, DiskReaders readers) {
     Database database = groups.database(group);
-    this.group = group;
+    this.description = StaticGroups.describe(group);
     this.barriers = new BarrierBatcher(new Barriers(groups, group), access.loop());
     this.reader =
         new DatabaseReader(
@@ -66,7 +67,7 @@ final class GroupReads implements ReadSource {
     try {
       return reader.readNow(read);
     } catch (IOException unreadable) {
-      return DatabaseReader.failed(group, unreadable);
+      return DatabaseReader.failed(description, unreadable);
     }
   }
 
@@ -74,7 +75,7 @@ final class GroupReads implements ReadSource {
   public CompletableFuture<List<EncodedReply>> readLater(List<LocalRead> reads) {
     return reader
         .readLater(reads)
-        .exceptionally(failure -> List.of(DatabaseReader.failed(group, failure)));
+        .exceptionally(failure -> List.of(DatabaseReader.failed(description, failure)));
   }
 
   /** Runs a query on the present state. */
@@ -91,7 +92,7 @@ final class GroupReads implements ReadSource {
                     ? completedFuture(Reply.error(error.get()))
                     : ask(query)
                         .thenApply(toReply)
-                        .exceptionally(failure -> DatabaseReader.failed(group, failure)));
+                        .exceptionally(failure -> DatabaseReader.failed(description, failure)));
   }
 
   void flush() {

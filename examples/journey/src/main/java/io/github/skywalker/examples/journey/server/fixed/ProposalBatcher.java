@@ -40,6 +40,7 @@ final class ProposalBatcher implements CommandSink {
 
   private final StaticGroups groups;
   private final int group;
+  private final String description;
   private final Patience patience;
   private final Stay stay;
   private final BatchTrigger trigger;
@@ -52,6 +53,7 @@ final class ProposalBatcher implements CommandSink {
   ProposalBatcher(StaticGroups groups, int group, EventExecutor loop, Stay stay) {
     this.groups = groups;
     this.group = group;
+    this.description = StaticGroups.describe(group);
     this.patience = new Patience(groups.node(), group, loop, stay);
     this.stay = stay;
     this.trigger = new BatchTrigger(loop, this::flush);
@@ -121,7 +123,7 @@ final class ProposalBatcher implements CommandSink {
       open = new Proposal(); // Only a busy group keeps its buffer.
     }
     String refusal = groups.availability().refusal(group);
-    refusal = refusal != null ? refusal : stay.refusal(group);
+    refusal = refusal != null ? refusal : stay.refusal(group, StaticGroups::describe);
     if (refusal != null) {
       patience.giveUp();
       refuseWaiting(refusal);
@@ -146,10 +148,12 @@ final class ProposalBatcher implements CommandSink {
     undecided--;
     undecidedBytes -= batch.value().length;
     if (result.status() == Status.TIMEOUT) {
-      refuseWaiting(GroupErrors.ofProposal(group, ProposeResult.of(Status.CANCELLED, "")));
+      refuseWaiting(GroupErrors.ofProposal(description, ProposeResult.of(Status.CANCELLED, "")));
     }
     for (Receiver receiver : batch.receivers()) {
-      receiver.consumer().accept(Outcome.of(group, result, receiver.first(), receiver.count()));
+      receiver
+          .consumer()
+          .accept(Outcome.of(description, result, receiver.first(), receiver.count()));
     }
     trigger.answered(batch.receivers().size());
   }

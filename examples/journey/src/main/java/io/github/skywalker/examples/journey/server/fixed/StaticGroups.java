@@ -41,6 +41,11 @@ public final class StaticGroups extends Groups {
     this.availability = new Availability(node);
   }
 
+  /** Returns the words for a group in an error. */
+  static String describe(int group) {
+    return "group " + group;
+  }
+
   Database database(int group) {
     return databases.get(group);
   }

@@ -80,11 +80,11 @@ public final class DatabaseReader {
   }
 
   /** Returns the reply for a read that has failed in a group. */
-  public static EncodedReply failed(int id, Throwable failure) {
+  public static EncodedReply failed(String group, Throwable failure) {
     if (Throwables.getRootCause(failure) instanceof Error error) {
-      log.error("A read of group {} has failed", id, error);
+      log.error("A read of {} has failed", group, error);
     }
-    return EncodedReply.of(Reply.error(GroupErrors.ofRead(id, failure)));
+    return EncodedReply.of(Reply.error(GroupErrors.ofRead(group, failure)));
   }
 
   /** Runs a query on the calling thread, if it does not have to wait; otherwise returns null. */

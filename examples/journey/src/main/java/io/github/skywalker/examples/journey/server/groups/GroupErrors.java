@@ -10,6 +10,9 @@ import java.util.concurrent.CompletionException;
  * Describes the failures of groups to clients. The first word of an error tells the client what it
  * may do next. {@code ERR}: the command is wrong. {@code TRYAGAIN}: the command had no effect, and
  * may be repeated. {@code UNKNOWN}: the command may have taken effect, or may still take effect.
+ *
+ * <p>A parameter {@code group} has the words for a group: {@code group 0} for a static one, and
+ * {@code group "journey-0.0"} for a managed one.
  */
 public final class GroupErrors {
 
@@ -23,7 +26,7 @@ public final class GroupErrors {
   }
 
   /** Describes a proposal whose status is not {@link Status#OK}. */
-  public static String ofProposal(int group, ProposeResult result) {
+  public static String ofProposal(String group, ProposeResult result) {
     String what = describe(group, reasonOf(result.status()), result.detail());
     return switch (result.status()) {
       case TOO_LARGE -> "ERR " + what;
@@ -35,7 +38,7 @@ public final class GroupErrors {
   }
 
   /** Describes a read that has failed. A read never has an effect. */
-  public static String ofRead(int group, Throwable thrown) {
+  public static String ofRead(String group, Throwable thrown) {
     Throwable cause = cause(thrown);
     if (cause instanceof NodeException known) {
       // A query that throws has this status, for example because it reads a damaged file.
@@ -43,7 +46,7 @@ public final class GroupErrors {
           known.status() == Status.CONFLICT ? "could not answer" : reasonOf(known.status());
       return "TRYAGAIN " + describe(group, reason, String.valueOf(known.getMessage()));
     }
-    return "ERR group " + group + ": " + cause.getMessage();
+    return "ERR " + group + ": " + cause.getMessage();
   }
 
   private static String reasonOf(Status status) {
@@ -60,9 +63,8 @@ public final class GroupErrors {
     };
   }
 
-  private static String describe(int group, String reason, String detail) {
-    return "group "
-        + group
+  private static String describe(String group, String reason, String detail) {
+    return group
         + " "
         + reason
         + (detail.isEmpty() ? "" : " (" + MachineExceptions.show(detail) + ")");

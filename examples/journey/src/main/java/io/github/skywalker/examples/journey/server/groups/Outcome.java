@@ -65,7 +65,7 @@ public sealed interface Outcome {
   }
 
   /** Interprets the result of a proposal for the client whose commands begin at an index. */
-  static Outcome of(int group, ProposeResult result, int first, int count) {
+  static Outcome of(String group, ProposeResult result, int first, int count) {
     if (result.status() != Status.OK) {
       return error(GroupErrors.ofProposal(group, result));
     }
@@ -79,7 +79,7 @@ public sealed interface Outcome {
       return new Single(EncodedReply.of(Reply.simple(text)));
     }
     return error(
-        "UNKNOWN group "
+        "UNKNOWN "
             + group
             + " has executed the command, but this node has loaded a checkpoint and lacks the"
             + " reply");

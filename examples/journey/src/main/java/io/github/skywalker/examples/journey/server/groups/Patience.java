@@ -73,10 +73,7 @@ public final class Patience {
     Undecided added = new Undecided(receiver);
     undecided.add(added);
     node.propose(
-        id,
-        value,
-        options.withCondition(() -> !added.hasEnded && stay.refusal(id) == null),
-        added::end);
+        id, value, options.withCondition(() -> !added.hasEnded && stay.admits(id)), added::end);
   }
 
   /** Gives up the old proposals. Call it periodically while the group has no majority. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,11 +118,16 @@ public final class Stay {
     return Set.copyOf(lostGroups);
   }
 
+  /** Whether a command of this stay may be proposed to a group. */
+  public boolean admits(int id) {
+    return !lostGroups.contains(id) && !isOver();
+  }
+
   /** Returns the error for a command that must not be proposed to a group; otherwise null. */
-  public @Nullable String refusal(int id) {
+  public @Nullable String refusal(int id, IntFunction<String> describe) {
     if (lostGroups.contains(id)) {
-      return "CLUSTERDOWN The cluster is down: group "
-          + id
+      return "CLUSTERDOWN The cluster is down: "
+          + describe.apply(id)
           + ": no majority of the members has answered within the lease";
     }
     return isOver() ? OVER : null;

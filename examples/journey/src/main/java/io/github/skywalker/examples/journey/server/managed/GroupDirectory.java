@@ -281,8 +281,8 @@ public final class GroupDirectory implements AutoCloseable {
     Long since = outages.get(id);
     return since == null || System.nanoTime() - since < PATIENCE_NANOS
         ? null
-        : "CLUSTERDOWN The cluster is down: group "
-            + id
+        : "CLUSTERDOWN The cluster is down: "
+            + describe(id)
             + ": no majority of the members is available";
   }
 

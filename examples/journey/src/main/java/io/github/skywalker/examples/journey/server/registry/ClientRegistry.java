@@ -166,7 +166,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
           () ->
               sessions
                   .computeIfAbsent(id, ClientRegistry.this::open)
-                  .request(request, () -> stay.refusal(id) == null, result));
+                  .request(request, () -> stay.admits(id), result));
       return result;
     }
   }

@@ -45,6 +45,7 @@ public final class ManagedGroups extends Groups {
             cluster.node(),
             cluster.replicas().databases(),
             cluster::leads,
+            cluster::describe,
             () -> scriptBytes(placement));
   }
 

@@ -59,7 +59,7 @@ final class ReplicaReads implements ReadSource {
     private Optional<String> errorOf(Throwable failure) {
       if (GroupErrors.cause(failure) instanceof NodeException known
           && (known.status() == Status.TIMEOUT || known.status() == Status.OVERLOADED)) {
-        return Optional.of(GroupErrors.ofRead(replica.id(), failure));
+        return Optional.of(GroupErrors.ofRead(cluster.describe(replica.id()), failure));
       }
       end(failure);
       return Optional.empty();
@@ -132,7 +132,8 @@ final class ReplicaReads implements ReadSource {
         .exceptionallyCompose(
             failure -> {
               if (replica.isUsable()) {
-                return completedFuture(List.of(DatabaseReader.failed(replica.id(), failure)));
+                return completedFuture(
+                    List.of(DatabaseReader.failed(cluster.describe(replica.id()), failure)));
               }
               end(failure);
               return elsewhere.readLater(reads);

@@ -136,7 +136,7 @@ final class RoutedBatcher {
       open = new Proposal(); // Only a busy group keeps its buffer.
     }
     String outage = cluster.refusal(id);
-    String refusal = outage != null ? outage : stay.refusal(id);
+    String refusal = outage != null ? outage : stay.refusal(id, cluster::describe);
     if (refusal != null || undecidedBytes == 0 || open.size() > BATCH_BYTES) {
       seal();
     }
@@ -187,7 +187,7 @@ final class RoutedBatcher {
       }
     } else {
       boolean isDeleted = result.status() == Status.INVALID_NODE;
-      Outcome failure = isDeleted ? null : Outcome.of(id, result, 0, 0);
+      Outcome failure = isDeleted ? null : Outcome.of(cluster.describe(id), result, 0, 0);
       batch.forEach(each -> fail(each, failure));
     }
     trigger.answered(batch.stream().mapToInt(List::size).sum());

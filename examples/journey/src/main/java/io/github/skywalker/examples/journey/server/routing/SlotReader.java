@@ -127,7 +127,9 @@ final class SlotReader implements ReadSource {
             batch,
             isDeleted
                 ? List.of()
-                : List.of(EncodedReply.of(Reply.error(GroupErrors.ofRead(id, failure)))));
+                : List.of(
+                    EncodedReply.of(
+                        Reply.error(GroupErrors.ofRead(cluster.describe(id), failure)))));
         return;
       }
       RoutedReads.Answer answer = RoutedReads.decode(requireNonNull(encoded));
