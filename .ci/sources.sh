@@ -20,6 +20,7 @@ modules_of_part() { # argument: the name of the part
     model) with_path '^(\.ci/|\.mvn/|pom\.xml$|paxos/pom\.xml$|paxos/src/test/.*model/|util/.*/Jvm\.java$)' ;;
     variants | seeds | library | browser | long-library) without_path '^examples/' ;;
     journey | long-journey | queues) without_path '^examples/' '^examples/(pom\.xml$|service/|journey/)' ;;
+    spring | torture | races | archives) without_path '^paxos/testkit/' ;;
     *) cat ;;
   esac
 }
@@ -29,6 +30,15 @@ tests_of_module() { # argument: the module
   local sharing
   sharing="$(git grep -lF '<goal>test-jar' -- '*/pom.xml' | sed 's,/pom\.xml$,,' | paste -sd '|')"
   without_path '/src/test/' "^($1|$sharing)/src/" | without_path 'Test\.java$' "^$1/src/"
+}
+
+# Keeps the test kit only for a module that uses it, because many failing seeds change it.
+test_kit_for() { # argument: the module
+  if grep -qF '<artifactId>skywalker-testkit<' "$1/pom.xml"; then
+    cat
+  else
+    without_path '^paxos/testkit/'
+  fi
 }
 
 # Prints a pattern for each page that a test names: the page of that name in its module if there is one, and otherwise all.
@@ -50,10 +60,11 @@ pages_of_tests() {
 
 # Prints the sources of a step. The scripts that only start steps are left out, because the key has the command of the step.
 sources_of() { # arguments: name of the part, command of the step
-  local sources
+  local sources module
   sources="$(modules_of_part "$1" <<< "$all_sources" | without_path '^\.ci/(full|passed|sources\.sh|run|changed-tests|explore)$')"
   if [[ "$*" =~ \ -pl\ ([a-z/]+)\ surefire:test ]]; then
-    sources="$(tests_of_module "${BASH_REMATCH[1]}" <<< "$sources")"
+    module="${BASH_REMATCH[1]}"
+    sources="$(tests_of_module "$module" <<< "$sources" | test_kit_for "$module")"
   else # These steps run no test classes of the other modules.
     sources="$(without_path 'Test\.java$' '^examples/(versions|reports/typical)/' <<< "$sources")"
   fi

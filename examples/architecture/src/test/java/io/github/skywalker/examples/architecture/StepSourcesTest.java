@@ -30,6 +30,7 @@ class StepSourcesTest {
       List.of(
           ".ci/steps.sh",
           "examples/journey/docs/read.md",
+          "examples/journey/pom.xml",
           "examples/journey/src/main/java/Server.java",
           "examples/journey/src/test/java/ServerTest.java",
           "paxos/pom.xml",
@@ -43,6 +44,7 @@ class StepSourcesTest {
           "docs/read.md",
           "examples/saber/src/main/java/Server.java",
           "paxos/src/test/java/NodeTest.java",
+          "paxos/testkit/src/main/java/Simulation.java",
           "paxos/testkit/src/test/resources/seeds.txt");
 
   @TempDir Path root;
@@ -61,6 +63,15 @@ class StepSourcesTest {
   @Test
   void aStepDependsOnItsTestsOnTheirPagesOnTheLibraryAndOnSharedHelpers() throws Exception {
     assertEquals(OF_JOURNEY, run("sources_of " + JOURNEY + " | cut -f 2").lines().toList());
+  }
+
+  @Test
+  void aStepDependsOnTheTestKitIfItsModuleUsesIt() throws Exception {
+    write("examples/journey/pom.xml", "<artifactId>skywalker-testkit</artifactId>");
+
+    String sources = run("sources_of " + JOURNEY);
+
+    assertTrue(sources.contains("paxos/testkit/src/main/java/Simulation.java"), sources);
   }
 
   @Test
