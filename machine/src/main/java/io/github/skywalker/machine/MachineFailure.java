@@ -36,6 +36,11 @@ public record MachineFailure(
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));
   }
 
+  /** Whether the exception or one of its causes shows a lack of files, memory or permissions. */
+  public boolean showsShortage() {
+    return thrown != null && ExceptionText.namesShortage(thrown);
+  }
+
   /** Returns the numbers of the commands. */
   public List<Integer> numbers() {
     return commands.stream().map(Command::number).toList();

@@ -171,7 +171,10 @@ final class MachineRunner {
     } catch (ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
     } catch (RuntimeException fault) {
-      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
+      fail(
+          instance,
+          "instance " + instance + " cannot be applied: " + ExceptionText.of(fault),
+          fault);
     }
     if (stopped) {
       feed().abandon();

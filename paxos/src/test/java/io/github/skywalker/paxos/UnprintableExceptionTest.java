@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
@@ -11,15 +13,23 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.util.FreePorts;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command whose exception cannot be logged, because its message throws. */
+/** A machine whose exception cannot be logged, because its message throws. */
 @Tag("real-time")
 final class UnprintableExceptionTest {
   @TempDir Path directory;
@@ -27,24 +37,61 @@ final class UnprintableExceptionTest {
   private static final class Unprintable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final boolean throwsError;
+
+    Unprintable(boolean throwsError) {
+      this.throwsError = throwsError;
+    }
+
     @Override
     public String getMessage() {
+      if (throwsError) {
+        throw new NoClassDefFoundError("com/example/Formatter");
+      }
       throw new IllegalStateException("no message");
     }
   }
 
-  private static final class Failing implements StateMachine {
+  private static final class Failing implements StateMachine, StreamCheckpoint {
+    private final boolean throwsError;
+    volatile String failingCall;
+
+    Failing(String failingCall, boolean throwsError) {
+      this.failingCall = failingCall;
+      this.throwsError = throwsError;
+    }
+
+    private void enter(String call) {
+      if (call.equals(failingCall)) {
+        throw new Unprintable(throwsError);
+      }
+    }
+
     @Override
     public Object execute(Execution execution) {
-      throw new Unprintable();
+      enter("execute");
+      return null;
     }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      enter("capture");
+      return out -> enter("write");
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) {}
   }
 
-  @Test
-  void theCallerLearnsOfTheFailure() throws Exception {
+  private Node start(Failing machine) throws IOException {
     Member self = new Member(1, "127.0.0.1", FreePorts.find());
     GroupOptions.Builder group =
-        GroupOptions.builder(0).foundingMembers(List.of(self)).machine(new Failing());
+        GroupOptions.builder(0).foundingMembers(List.of(self)).machine(machine);
     NodeOptions.Builder options =
         NodeOptions.builder()
             .self(self)
@@ -53,11 +100,37 @@ final class UnprintableExceptionTest {
             .heartbeatPeriod(Duration.ofMillis(50))
             .segmentBytes(4 << 20)
             .diskReserveBytes(0);
-    try (Node node = PaxosNode.start(options.group(group.build()).build())) {
+    return PaxosNode.start(options.group(group.build()).build());
+  }
+
+  private static long checkpoint(Node node) throws Exception {
+    return node.control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCallerLearnsOfTheFailure(boolean throwsError) throws Exception {
+    try (Node node = start(new Failing("execute", throwsError))) {
       node.ready().join();
       ProposeResult result = node.propose(0, new byte[1]).join();
       assertEquals(Status.HALTED, result.status(), result.detail());
       assertTrue(result.detail().contains(Unprintable.class.getName()), result.detail());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"capture, false", "write, true"})
+  void aCheckpointFailsAndTheNextOneIsTaken(String call, boolean throwsError) throws Exception {
+    Failing machine = new Failing(call, throwsError);
+    try (Node node = start(machine)) {
+      node.ready().join();
+      long instance = node.propose(0, new byte[1]).join().instance();
+
+      String failure = assertThrows(ExecutionException.class, () -> checkpoint(node)).getMessage();
+      assertTrue(failure.contains(Unprintable.class.getName()), failure);
+
+      machine.failingCall = "none";
+      assertTrue(checkpoint(node) >= instance);
     }
   }
 }

@@ -1,7 +1,8 @@
 package io.github.skywalker.util;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -18,6 +19,8 @@ public final class ExceptionText {
 
   /** Exceptions may quote a whole command, and reports and messages repeat the text. */
   private static final int MAX_CHARACTERS = 1_000;
+
+  private static final int MAX_CAUSES = 10;
 
   private static final String OPENING = " with the message \"";
 
@@ -44,18 +47,26 @@ public final class ExceptionText {
       String message = thrown.getLocalizedMessage();
       String whole = message == null ? name : name + ": " + message;
       return line(withMessages(truncate(whole, MAX_CHARACTERS, "...")));
-    } catch (RuntimeException | StackOverflowError fault) {
-      return name + " (its message throws " + fault.getClass().getName() + ")";
+    } catch (RuntimeException | Error fault) {
+      return unprintable(thrown, fault);
     }
   }
 
-  /** Returns the whole message of an exception; an empty text if it has none, or if it throws. */
-  static String rawMessage(Throwable thrown) {
+  /** Returns the whole message of an exception, or its class if the message throws. */
+  public static String rawMessage(Throwable thrown) {
     try {
-      return Objects.requireNonNullElse(thrown.getMessage(), "");
-    } catch (RuntimeException | StackOverflowError fault) {
-      return ""; // The method "of" reports this fault.
+      return String.valueOf(thrown.getMessage());
+    } catch (RuntimeException | Error fault) {
+      return unprintable(thrown, fault);
     }
+  }
+
+  /** Describes an exception whose message has thrown. A lack of memory concerns the process. */
+  static String unprintable(Throwable thrown, Throwable fault) {
+    if (fault instanceof OutOfMemoryError lack) {
+      throw lack;
+    }
+    return thrown.getClass().getName() + " (its message throws " + fault.getClass().getName() + ")";
   }
 
   /**
@@ -85,8 +96,24 @@ public final class ExceptionText {
   }
 
   /** Returns the words of a message that name a shortage. They contain no data of users. */
-  public static Optional<String> shortageIn(String message) {
+  static Optional<String> shortageIn(String message) {
     return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
+  }
+
+  /** Whether the class or the message of an exception or of one of its causes names a shortage. */
+  public static boolean namesShortage(Throwable thrown) {
+    return chainOf(thrown).stream().anyMatch(cause -> shortageIn(of(cause)).isPresent());
+  }
+
+  /** Returns an exception and its first causes, which may form a cycle. */
+  static List<Throwable> chainOf(Throwable thrown) {
+    List<Throwable> chain = new ArrayList<>();
+    Throwable cause = thrown;
+    while (cause != null && chain.size() < MAX_CAUSES) {
+      chain.add(cause);
+      cause = cause.getCause();
+    }
+    return chain;
   }
 
   /** Returns the quotation for a result of {@link #of}. */

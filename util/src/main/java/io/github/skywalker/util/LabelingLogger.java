@@ -95,6 +95,19 @@ public final class LabelingLogger {
     FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
     String text = KNOWN.in(String.valueOf(line.getMessage()));
     Throwable thrown = line.getThrowable();
+    if (thrown == null) {
+      print(level, text, null);
+      return;
+    }
+    try {
+      print(level, text, thrown);
+    } catch (RuntimeException | Error fault) {
+      // The logger calls getMessage, which may be user code. The caller must continue.
+      print(level, text + " " + ExceptionText.unprintable(thrown, fault), null);
+    }
+  }
+
+  private void print(Level level, String text, @Nullable Throwable thrown) {
     if (logger instanceof LocationAwareLogger aware) { // It reports the caller of this class.
       aware.log(null, LabelingLogger.class.getName(), level.toInt(), text, null, thrown);
       return;

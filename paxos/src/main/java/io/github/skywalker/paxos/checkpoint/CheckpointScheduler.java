@@ -20,6 +20,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -562,10 +563,10 @@ public final class CheckpointScheduler {
           options.id(),
           instance,
           why);
-      observer.checkpointFailed(options.id(), String.valueOf(why.getMessage()));
+      observer.checkpointFailed(options.id(), ExceptionText.rawMessage(why));
     }
     Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
-    fail(waiting, status, "it could not be written: " + why.getMessage(), why);
+    fail(waiting, status, "it could not be written: " + ExceptionText.rawMessage(why), why);
     over();
   }
 

@@ -229,19 +229,8 @@ final class MachineResults implements ApplyListener {
 
   private void noteFailure(long instance, @Nullable Throwable fault) {
     passOnAnswers();
-    if (fault == null) {
-      return;
-    }
-    try {
+    if (fault != null) {
       log.error("Group {}: instance {} cannot be applied.", options.id(), instance, fault);
-    } catch (RuntimeException | StackOverflowError unprintable) {
-      // The logger calls getMessage, which is user code. The group must stop in any case.
-      log.error(
-          "Group {}: instance {} cannot be applied: {}. Printing that exception throws {}.",
-          options.id(),
-          instance,
-          fault.getClass().getName(),
-          unprintable.getClass().getName());
     }
   }
 

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.MachineFailure;
-import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -16,10 +15,15 @@ final class CommandWait {
   /** The time that running replicas get to reach the command, before the wait is reported. */
   private static final long PATIENCE_NANOS = 3_000_000_000L;
 
+  private static final String SHORTAGE =
+      ". If this process lacks open files, memory or permissions, correct only this node."
+          + " Otherwise,";
+
   private MachineFailure failure;
   private final long since;
   private String reason;
   private boolean provesDamage;
+  private boolean showsShortage;
 
   /** The first node that has reported that it has executed the instance; 0 if none has. */
   private int executor;
@@ -33,15 +37,15 @@ final class CommandWait {
   CommandWait(MachineFailure failure, boolean provesDamage, Situation now) {
     this.provesDamage = provesDamage;
     this.failure = failure;
+    this.showsShortage = failure.showsShortage();
     this.since = now.nanos();
     this.reason = failure.describe() + advice(failure, now.hasFormat());
   }
 
   /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
   private static String localAdvice(MachineFailure failure) {
-    if (ExceptionText.shortageIn(failure.problem()).isPresent()) {
-      return ". If this process lacks open files, memory or permissions, correct only this node."
-          + " Otherwise,";
+    if (failure.showsShortage()) {
+      return SHORTAGE;
     }
     Throwable thrown = failure.thrown();
     return thrown instanceof IOException || thrown instanceof UncheckedIOException
@@ -67,6 +71,7 @@ final class CommandWait {
   void failedAgain(MachineFailure next, boolean isProof) {
     provesDamage = isProof;
     failure = next;
+    showsShortage = next.showsShortage();
     reason = next.describe() + advice(next, true);
   }
 
@@ -78,7 +83,8 @@ final class CommandWait {
     return executor == 0
         ? reason
         : describeDifference()
-            + ". Either state may be the wrong one. Remove the cause; only if that node is right,"
+            + (showsShortage ? SHORTAGE + " either" : ". Either")
+            + " state may be the wrong one. Remove the cause; only if that node is right,"
             + " take its state with \"skywalker resolve-dispute "
             + failure.group()
             + " "

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.life.Survey.Answer;
 import io.github.skywalker.paxos.life.Survey.Machines;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.ExceptionText;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -379,7 +380,9 @@ final class LifeTest {
   @Test
   void theAdviceNamesAShortageOfTheProcess() {
     start(Origin.TYPE);
-    Exception shortage = new IllegalStateException("000012.sst: Too many open files");
+    Exception shortage =
+        new IllegalStateException(
+            "cannot store the row", new IOException("000012.sst: Too many open files"));
     expect(
         new LifeEvent.StateUnavailable(
             new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
