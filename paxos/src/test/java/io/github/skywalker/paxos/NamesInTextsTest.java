@@ -162,6 +162,9 @@ final class NamesInTextsTest {
         cluster.stop(1);
         cluster.stop(2);
         look(cluster);
+        for (Node node : cluster.runningNodes()) {
+          noteFailure(node.query(orders.id(), bytes(""), ReadConsistency.LINEARIZABLE));
+        }
         cluster.start(1);
         cluster.start(2);
         cluster.awaitSettled(1, all -> all.group("orders").isPresent());

@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Labels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,11 @@ public interface Destinations<T> {
   /** Returns the zone near which local queries and watches should be served; empty for none. */
   default String zone() {
     return "";
+  }
+
+  /** Returns the labels for the errors of queries. Thread: any. */
+  default Labels labels() {
+    return Labels.NONE;
   }
 
   /** Returns why nodes cannot be reached, for the results of requests; empty if that is unknown. */

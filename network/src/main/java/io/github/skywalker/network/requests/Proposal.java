@@ -54,14 +54,14 @@ final class Proposal implements Runnable {
   /** The result for the user; null while it is not known. */
   @Nullable ProposeResult result;
 
+  /** Set before another thread gets the proposal. */
+  Labels labels = Labels.NONE;
+
   /**
    * Creates a proposal that is not admitted yet.
    *
    * @param timeout applies if the options have none
    */
-  /** Set before another thread gets the proposal. */
-  Labels labels = Labels.NONE;
-
   Proposal(
       GroupKey group,
       byte[] value,

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.HeldBytes;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.WireText;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,6 +28,7 @@ final class Query<T> {
   private final long deadline;
   private final long timeoutNanos;
   private final Attempts<T> attempts;
+  private final Labels labels;
 
   /** Completed on the loop, with an array or with {@link HeldBytes}. */
   final CompletableFuture<Object> answer = new CompletableFuture<>();
@@ -44,6 +46,7 @@ final class Query<T> {
       long now) {
     this.id = shared.random.nextLong();
     this.group = group;
+    this.labels = shared.destinations.labels();
     this.kind = kind;
     this.machine = machine;
     this.question = question;
@@ -144,6 +147,6 @@ final class Query<T> {
   }
 
   void fail(Status status, String why) {
-    answer.completeExceptionally(new NodeException(status, WireText.read(why)));
+    answer.completeExceptionally(new NodeException(status, labels.in(WireText.read(why))));
   }
 }

@@ -247,7 +247,8 @@ public final class RequestRouter<T> implements RequestSender {
                         answer));
     return refusal == null
         ? answer
-        : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
+        : CompletableFuture.failedFuture(
+            new NodeException(refusal.status(), shared.destinations.labels().in(refusal.detail())));
   }
 
   @NotInlined

@@ -18,6 +18,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.HashMap;
 import java.util.List;
@@ -169,6 +170,11 @@ final class NodeDestinations implements Destinations<Integer> {
   public void detachValues() {
     ownRequests.flush();
     requests.values().forEach(Batcher::flush);
+  }
+
+  @Override
+  public Labels labels() {
+    return view.labels();
   }
 
   @Override
