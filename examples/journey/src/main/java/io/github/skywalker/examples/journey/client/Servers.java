@@ -131,7 +131,7 @@ public final class Servers implements AutoCloseable {
     try {
       Connection connection = connector.connect(address, CONNECT_MILLIS);
       connections.put(address, connection);
-      identify(address);
+      identify(address, connection);
       failures.remove(address);
       return connection;
     } catch (IOException failure) {
@@ -140,15 +140,15 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  private void identify(InetSocketAddress address) throws IOException {
-    List<Fields> self = inspect(address, "NODE");
+  private void identify(InetSocketAddress address, Connection connection) throws IOException {
+    List<Fields> self = ask(connection, "NODE", INSPECT_MILLIS);
     if (self.isEmpty()) {
       throw new IOException("this is not a journey server");
     }
     assumed.values().remove(address);
     self.get(0).number("node").ifPresent(id -> setClientAddress(id.intValue(), address));
     known.add(address);
-    findOthers(address);
+    addOthers(ask(connection, "MEMBERS", INSPECT_MILLIS));
   }
 
   private void setClientAddress(int nodeId, InetSocketAddress address) {
@@ -163,8 +163,8 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  private void findOthers(InetSocketAddress address) throws IOException {
-    for (Fields group : inspect(address, "MEMBERS")) {
+  private void addOthers(List<Fields> members) {
+    for (Fields group : members) {
       for (String id : group.all("witnesses")) {
         witnesses.add(Integer.valueOf(id));
         forgetDefaultAddress(Integer.parseInt(id));
@@ -179,7 +179,7 @@ public final class Servers implements AutoCloseable {
     witnesses.clear(); // One may have been removed.
     for (InetSocketAddress address : all()) {
       try {
-        findOthers(address);
+        addOthers(inspect(address, "MEMBERS"));
       } catch (IOException unreachable) {
         // inspect() has recorded the failure.
       }
@@ -219,20 +219,24 @@ public final class Servers implements AutoCloseable {
   public List<Fields> inspect(InetSocketAddress address, String what, int millis)
       throws IOException {
     try {
+      return ask(connection(address), what, millis);
+    } catch (IOException failure) {
+      failed(address, failure);
+      throw failure;
+    }
+  }
+
+  private static List<Fields> ask(Connection connection, String what, int millis)
+      throws IOException {
+    try {
       Answer answer =
-          connection(address)
-              .call(List.of("JOURNEY".getBytes(UTF_8), what.getBytes(UTF_8)), millis);
+          connection.call(List.of("JOURNEY".getBytes(UTF_8), what.getBytes(UTF_8)), millis);
       if (answer instanceof Answer.Failure failure && failure.text().startsWith("NOAUTH")) {
         throw new PasswordException("the server needs a password");
       }
       return Answer.lines(answer);
-    } catch (IOException failure) {
-      failed(address, failure);
-      throw failure;
     } catch (IllegalArgumentException unreadable) {
-      IOException failure = new IOException("this is not a journey server", unreadable);
-      failed(address, failure);
-      throw failure;
+      throw new IOException("this is not a journey server", unreadable);
     }
   }
 

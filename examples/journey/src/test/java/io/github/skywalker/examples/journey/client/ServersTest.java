@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,28 @@ class ServersTest {
     try (Servers servers = new Servers(given, ServersTest::connect)) {
       servers.findNewServers();
       assertEquals(given, servers.all());
+    }
+  }
+
+  @Test
+  void aPausedServerThatAcceptsConnectionsCostsOneTimeout() {
+    List<String> unanswered = new ArrayList<>();
+    Servers.Connection silent =
+        new Servers.Connection() {
+          @Override
+          public Answer call(List<byte[]> words, int timeout) throws IOException {
+            unanswered.add(new String(words.get(words.size() - 1), UTF_8));
+            throw new SocketTimeoutException("Read timed out");
+          }
+
+          @Override
+          public void close() {}
+        };
+    List<InetSocketAddress> given = addresses("127.0.0.1:9001");
+    try (Servers servers = new Servers(given, (address, timeout) -> silent)) {
+      servers.findNewServers();
+      assertEquals(List.of("NODE"), unanswered);
+      assertEquals("Read timed out", servers.failure(given.get(0)));
     }
   }
 

@@ -254,11 +254,13 @@ public final class Resharder {
       return CompletableFuture.completedFuture("Waiting, because " + CONVERTING);
     }
     // A recovered group 0 may have forgotten a plan that only the unavailable group knows.
-    if (map.plan().isDone()
-        && map.plan().groups() != groups
-        && cluster.placements().stream().anyMatch(group -> cluster.refusal(group.id()) != null)) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("a group " + Store.UNAVAILABLE));
+    if (map.plan().isDone() && map.plan().groups() != groups) {
+      for (Layout.Group group : cluster.placements()) {
+        if (cluster.refusal(group.id()) != null) {
+          return CompletableFuture.failedFuture(
+              new IllegalStateException(cluster.describe(group.id()) + " " + Store.UNAVAILABLE));
+        }
+      }
     }
     return proposer
         .propose(map.id(0), SlotSteps.request(groups))
