@@ -6,6 +6,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Machines;
 import io.github.skywalker.testkit.sim.checks.Operation;
@@ -432,7 +433,7 @@ final class LivenessPhase {
   }
 
   /** Returns whether an operation can fail although there are no more faults. */
-  private static boolean isToBeRepeated(Operation operation) {
+  private boolean isToBeRepeated(Operation operation) {
     if (operation.status == null) {
       return false;
     }
@@ -446,9 +447,18 @@ final class LivenessPhase {
               || operation.detail.contains("a checkpoint was loaded");
       // After its start, a node waits until members that are down had time to tell their
       // machines.
-      case UNAVAILABLE -> operation.detail.contains("is new in group");
+      case UNAVAILABLE -> operation.detail.contains("is new in group") || metLastHang(operation);
       default -> false;
     };
+  }
+
+  /**
+   * A write that hangs outlasts the end of the faults, and the node notices its end later still.
+   */
+  private boolean metLastHang(Operation operation) {
+    Host host = operation.process.host();
+    return operation.detail.equals("the disk of node " + host.id() + " does not answer")
+        && host.hasHungWithin(2 * LogWatch.PERIOD_NANOS + swarm.retryNanos);
   }
 
   /** Describes a final operation that must be repeated; null if there is none. */
@@ -469,7 +479,12 @@ final class LivenessPhase {
         continue; // The node was removed in the meantime.
       }
       if (each.status != Status.OK && each.status != Status.NOT_MASTER) {
-        judge.fail("liveness", "%s was answered %s, with no fault left", each, each.status);
+        judge.fail(
+            "liveness",
+            "%s was answered %s, with no fault left: %s",
+            each,
+            each.status,
+            each.detail);
       }
     }
     return null;

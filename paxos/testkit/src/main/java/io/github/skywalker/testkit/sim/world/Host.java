@@ -525,6 +525,11 @@ public final class Host {
     hangsUntil = time;
   }
 
+  /** Whether the disk has hung within some time before now. */
+  public boolean hasHungWithin(long nanos) {
+    return hangsUntil != 0 && fabric.scheduler().now() - hangsUntil < nanos;
+  }
+
   /** Returns how long the next task of the log must wait for the disk. */
   long hangsFor() {
     return fabric.conditions().isCalm() ? 0 : hangsUntil - fabric.scheduler().now();
