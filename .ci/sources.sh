@@ -1,12 +1,13 @@
 # The sources on which a step of .ci/full depends. The script that sources this file works in the root of the repository.
 
-# The hash and the path of each file that Git does not ignore. They are read once, so that a result belongs to the sources that
-# were built, also if a file changes during the run.
+# The hash, the executable bit and the path of each file that Git does not ignore. They are read once, so that a result belongs to
+# the sources that were built, also if a file changes during the run.
 all_paths="$(
   export LC_ALL=C # The order must be the same on all computers.
   comm -23 <(git ls-files --cached --others --exclude-standard | sort) <(git ls-files --deleted | sort)
 )"
-all_sources="$(paste <(git hash-object --stdin-paths <<< "$all_paths") - <<< "$all_paths")"
+all_hashes="$(paste -d ' ' <(git hash-object --stdin-paths <<< "$all_paths") <(xargs -d '\n' stat -c %A <<< "$all_paths" | cut -c 4))"
+all_sources="$(paste <(echo "$all_hashes") - <<< "$all_paths")"
 
 # The following functions are filters for lines of $all_sources.
 with_path() { PATTERN="$1" awk -F '\t' '$2 ~ ENVIRON["PATTERN"]'; }
@@ -14,13 +15,16 @@ without_path() { # arguments: a pattern, and optionally one for paths that stay 
   PATTERN="$1" KEPT="${2:-^$}" awk -F '\t' '$2 !~ ENVIRON["PATTERN"] || $2 ~ ENVIRON["KEPT"]'
 }
 
+# The tests of storage and paxos compile some classes of the test kit, and share them in their test jars.
+without_test_kit() { without_path '^paxos/testkit/' '/testkit/(disk/|sim/world/(Draws|Scheduler|package-info)\.java$)'; }
+
 # Keeps the modules of a part. A part that is not named here depends on all modules.
 modules_of_part() { # argument: the name of the part
   case "$1" in
     model) with_path '^(\.ci/|\.mvn/|pom\.xml$|paxos/pom\.xml$|paxos/src/test/.*model/|util/.*/Jvm\.java$)' ;;
     variants | seeds | library | browser | long-library) without_path '^examples/' ;;
     journey | long-journey | queues) without_path '^examples/' '^examples/(pom\.xml$|service/|journey/)' ;;
-    spring | torture | races | archives) without_path '^paxos/testkit/' ;;
+    spring | torture | races) without_test_kit ;;
     *) cat ;;
   esac
 }
@@ -37,7 +41,7 @@ test_kit_for() { # argument: the module
   if grep -qF '<artifactId>skywalker-testkit<' "$1/pom.xml"; then
     cat
   else
-    without_path '^paxos/testkit/'
+    without_test_kit
   fi
 }
 
@@ -65,7 +69,7 @@ sources_of() { # arguments: name of the part, command of the step
   if [[ "$*" =~ \ -pl\ ([a-z/]+)\ surefire:test ]]; then
     module="${BASH_REMATCH[1]}"
     sources="$(tests_of_module "$module" <<< "$sources" | test_kit_for "$module")"
-  else # These steps run no test classes of the other modules.
+  elif [[ "$1" != archives ]]; then # These steps run no test classes of the other modules. The archives contain one.
     sources="$(without_path 'Test\.java$' '^examples/(versions|reports/typical)/' <<< "$sources")"
   fi
   case "$1" in

@@ -35,7 +35,9 @@ class StepSourcesTest {
           "examples/journey/src/test/java/ServerTest.java",
           "paxos/pom.xml",
           "paxos/src/main/java/Node.java",
-          "paxos/src/test/java/Cluster.java");
+          "paxos/src/test/java/Cluster.java",
+          "paxos/testkit/src/main/java/testkit/disk/CrashDisk.java",
+          "paxos/testkit/src/main/java/testkit/sim/world/Scheduler.java");
 
   private static final List<String> OTHERS =
       List.of(
@@ -95,7 +97,11 @@ class StepSourcesTest {
     assertNotEquals(key, run("key_of " + JOURNEY + " -Dtest=ServerTest"));
 
     write("paxos/src/main/java/Node.java", "edited");
-    assertNotEquals(key, run("key_of " + JOURNEY));
+    String edited = run("key_of " + JOURNEY);
+    assertNotEquals(key, edited);
+
+    assertTrue(root.resolve(".ci/steps.sh").toFile().setExecutable(true));
+    assertNotEquals(edited, run("key_of " + JOURNEY));
   }
 
   private void write(String file, String text) throws IOException {
