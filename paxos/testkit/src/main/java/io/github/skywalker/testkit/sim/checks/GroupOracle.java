@@ -560,6 +560,7 @@ public final class GroupOracle {
         || message instanceof Message.Change
         || message instanceof Message.Forward
         || message instanceof Message.Released
+        || message instanceof Message.Succeed
         || message instanceof Release;
   }
 

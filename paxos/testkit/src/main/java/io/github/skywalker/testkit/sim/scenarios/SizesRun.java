@@ -10,8 +10,10 @@ import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -48,6 +50,18 @@ final class SizesRun {
   private final Set<ManagedScript.Place> left = new HashSet<>();
 
   private Set<ManagedScript.Place> places = Set.of();
+
+  /** The latest move of each group that was seen and has not taken effect yet. */
+  private final Map<Integer, Layout.Move> moves = new HashMap<>();
+
+  /** The groups whose latest move the catalog has cancelled. */
+  private final Set<Integer> cancelled = new HashSet<>();
+
+  /**
+   * Whether a cancelled move has taken effect in the present step, as Rule G1 allows. The catalog
+   * has then planned with a wrong placement, and may have to undo a move.
+   */
+  private boolean wasMisinformed;
 
   SizesRun(Script script, ManagedScript cluster) {
     this.script = script;
@@ -176,6 +190,7 @@ final class SizesRun {
   private void watch() {
     Set<ManagedScript.Place> present = new HashSet<>();
     for (Layout.Group group : groups()) {
+      followMove(group);
       List<Host> members =
           script.hosts.stream().filter(host -> group.hasMember(host.nodeId())).toList();
       if (members.stream().map(cluster::zone).distinct().count() < 2) {
@@ -184,7 +199,7 @@ final class SizesRun {
       for (Host host : members) {
         ManagedScript.Place place = new ManagedScript.Place(host, group.id());
         present.add(place);
-        if (left.contains(place)) {
+        if (left.contains(place) && !wasMisinformed) {
           script
               .fabric
               .judge()
@@ -195,6 +210,19 @@ final class SizesRun {
     places.stream().filter(place -> !present.contains(place)).forEach(left::add);
     places = present;
     script.fabric.scheduler().after(script.swarm.leaseNanos / 8, this::watch);
+  }
+
+  private void followMove(Layout.Group group) {
+    Layout.Move last = moves.get(group.id());
+    if (group.move().isPresent()) {
+      moves.put(group.id(), group.move().get());
+      cancelled.remove(group.id());
+    } else if (last != null && group.hasMember(last.from())) {
+      cancelled.add(group.id());
+    } else {
+      moves.remove(group.id());
+      wasMisinformed |= cancelled.remove(group.id());
+    }
   }
 
   /** Ends a step when nothing moves, and the catalog has got no command for a while. Rule G16. */
@@ -209,6 +237,9 @@ final class SizesRun {
               && groups().stream().allMatch(group -> group.move().isEmpty());
         });
     left.clear();
+    moves.clear();
+    cancelled.clear();
+    wasMisinformed = false;
   }
 
   private long catalogUpTo() {
