@@ -520,7 +520,7 @@ public final class GroupOracle {
       }
       for (int i = 0; i < learned.values().size(); i++) {
         long at = learned.first() + i;
-        if (HeldInstances.holdsChosen(replica, at)) {
+        if (HeldInstances.holdsChosen(replica, at) || comparesChecksum(dispute, ready, at)) {
           boolean isRight = learned.values().get(i).equals(chosen.value(at));
           if (dispute.told(observed.nodeId(), received.from(), at, isRight, members)) {
             figures.count("differences settled");
@@ -550,6 +550,14 @@ public final class GroupOracle {
           observed.host().id(),
           dispute.instance());
     }
+  }
+
+  /** A node keeps the checksums of some values that have left its memory. */
+  private static boolean comparesChecksum(ValueDispute dispute, Ready ready, long instance) {
+    return dispute.instance() == instance
+        || ready.outcomes.stream()
+            .anyMatch(
+                each -> each instanceof Outcome.Disagreed found && found.instance() == instance);
   }
 
   /** Returns whether a group that may have lost votes may send this message. */

@@ -108,12 +108,27 @@ final class LivenessPhase {
       fabric.idleGroups().watch(this::isIdle);
       await(LIMIT_FACTOR * swarm.longestNanos(), this::missingSilence);
     }
-    if (!judge.hasFailed()) {
+    if (!judge.hasFailed() && !keepsRemovedGroup()) {
       checkOfCore.accept(List.copyOf(core));
     }
     if (!judge.hasFailed()) {
       close();
     }
+  }
+
+  /**
+   * Whether a former member has kept a group that all members have removed. It refuses the removal
+   * if they have chosen no value without it, and is then rightly not ready.
+   */
+  private boolean keepsRemovedGroup() {
+    return oracle.groups().stream()
+        .filter(group -> !group.isActive())
+        .map(GroupOracle::group)
+        .anyMatch(
+            group ->
+                core.stream()
+                    .filter(host -> host.process().api().groups().contains(group))
+                    .anyMatch(host -> !isMember(host, group)));
   }
 
   /** The groups that exist and are not being removed. */

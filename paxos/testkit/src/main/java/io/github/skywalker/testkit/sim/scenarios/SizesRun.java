@@ -51,17 +51,11 @@ final class SizesRun {
 
   private Set<ManagedScript.Place> places = Set.of();
 
-  /** The latest move of each group that was seen and has not taken effect yet. */
+  /** The moves that were in progress at the last look, by group. */
   private final Map<Integer, Layout.Move> moves = new HashMap<>();
 
-  /** The groups whose latest move the catalog has cancelled. */
-  private final Set<Integer> cancelled = new HashSet<>();
-
-  /**
-   * Whether a cancelled move has taken effect in the present step, as Rule G1 allows. The catalog
-   * has then planned with a wrong placement, and may have to undo a move.
-   */
-  private boolean wasMisinformed;
+  /** Each move that was cancelled in the present step excuses one return. Rule G18. */
+  private int excusedReturns;
 
   SizesRun(Script script, ManagedScript cluster) {
     this.script = script;
@@ -199,7 +193,7 @@ final class SizesRun {
       for (Host host : members) {
         ManagedScript.Place place = new ManagedScript.Place(host, group.id());
         present.add(place);
-        if (left.contains(place) && !wasMisinformed) {
+        if (left.remove(place) && --excusedReturns < 0) {
           script
               .fabric
               .judge()
@@ -213,15 +207,10 @@ final class SizesRun {
   }
 
   private void followMove(Layout.Group group) {
-    Layout.Move last = moves.get(group.id());
-    if (group.move().isPresent()) {
-      moves.put(group.id(), group.move().get());
-      cancelled.remove(group.id());
-    } else if (last != null && group.hasMember(last.from())) {
-      cancelled.add(group.id());
-    } else {
-      moves.remove(group.id());
-      wasMisinformed |= cancelled.remove(group.id());
+    Layout.Move last = moves.remove(group.id());
+    group.move().ifPresent(move -> moves.put(group.id(), move));
+    if (group.move().isEmpty() && last != null && group.hasMember(last.from())) {
+      excusedReturns++;
     }
   }
 
@@ -237,9 +226,7 @@ final class SizesRun {
               && groups().stream().allMatch(group -> group.move().isEmpty());
         });
     left.clear();
-    moves.clear();
-    cancelled.clear();
-    wasMisinformed = false;
+    excusedReturns = 0;
   }
 
   private long catalogUpTo() {
