@@ -264,8 +264,12 @@ public final class RoutedClients {
   }
 
   private static boolean isAbsent(int group, ProposeResult result) {
-    return result.status() == Status.INVALID_NODE
-        && result.detail().startsWith("the cluster has no group with the id " + group + ":");
+    return switch (result.status()) {
+      case INVALID_NODE ->
+          result.detail().startsWith("the cluster has no group with the id " + group + ":");
+      case STOPPED -> result.detail().endsWith(" was deleted");
+      default -> false;
+    };
   }
 
   private void then(CompletableFuture<ProposeResult> result, ProposeCallback callback) {
