@@ -245,6 +245,7 @@ public final class SimNetwork implements Network {
     Peer peer = peers.remove(node);
     if (peer != null) {
       endAll(peer);
+      process.after(0, () -> update(peer)); // The news of its connections will not find the peer.
     }
   }
 
