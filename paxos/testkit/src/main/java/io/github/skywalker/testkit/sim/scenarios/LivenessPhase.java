@@ -6,7 +6,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Machines;
 import io.github.skywalker.testkit.sim.checks.Operation;
@@ -41,6 +40,9 @@ final class LivenessPhase {
 
   /** The time limit of each step, in multiples of {@link Swarm#longestNanos}. */
   private static final int LIMIT_FACTOR = 30;
+
+  /** Twice the period at which a node checks whether its disk answers. */
+  private static final long NOTICE_NANOS = 500 * Scheduler.MILLIS;
 
   private final Swarm swarm;
   private final Scheduler scheduler;
@@ -473,7 +475,7 @@ final class LivenessPhase {
   private boolean metLastHang(Operation operation) {
     Host host = operation.process.host();
     return operation.detail.equals("the disk of node " + host.id() + " does not answer")
-        && host.hasHungWithin(2 * LogWatch.PERIOD_NANOS + swarm.retryNanos);
+        && host.hasHungWithin(NOTICE_NANOS + swarm.retryNanos);
   }
 
   /** Describes a final operation that must be repeated; null if there is none. */
