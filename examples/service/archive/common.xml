@@ -52,7 +52,7 @@
         <include>paxos/src/test/model/*</include>
         <include>paxos/src/test/resources/transcripts/*</include>
         <include>paxos/testkit/src/test/resources/mutants/*</include>
-        <include>paxos/testkit/src/test/resources/seeds.txt</include>
+        <include>paxos/testkit/src/test/resources/*seeds.txt</include>
         <include>paxos/testkit/src/main/**/Scenario.java</include>
         <include>paxos/testkit/src/main/**/scenarios/*.java</include>
         <include>examples/benchmark/src/**/Limit.java</include>
@@ -66,6 +66,8 @@
         <include>examples/ledger/kubernetes.yaml</include>
         <include>examples/ledger/src/main/**/*.java</include>
         <include>examples/libpaxos/src/**/Deliveries.java</include>
+        <include>examples/reports/*.yaml</include>
+        <include>examples/reports/typical/**</include>
       </includes>
       <excludes>
         <exclude>**/target/**</exclude>
