@@ -18,14 +18,33 @@ without_path() { # arguments: a pattern, and optionally one for paths that stay 
 # The tests of storage and paxos compile some classes of the test kit, and share them in their test jars.
 without_test_kit() { without_path '^paxos/testkit/' '/testkit/(disk/|sim/world/(Draws|Scheduler|package-info)\.java$)'; }
 
-# Keeps the modules of a part. A part that is not named here depends on all modules.
+# Keeps the modules of a part. A part that is not named here keeps all, and the module of its step narrows them.
 modules_of_part() { # argument: the name of the part
   case "$1" in
     model) with_path '^(\.ci/|\.mvn/|pom\.xml$|paxos/pom\.xml$|paxos/src/test/.*model/|util/.*/Jvm\.java$)' ;;
-    variants | seeds | library | browser | long-library) without_path '^examples/' ;;
-    journey | long-journey | queues) without_path '^examples/' '^examples/(pom\.xml$|service/|journey/)' ;;
     spring | torture | races) without_test_kit ;;
     *) cat ;;
+  esac
+}
+
+# Keeps the scripts of a part, and the files that only the archives contain. The scripts that only start steps are left out,
+# because the key has the command of the step.
+scripts_of_part() { # argument: the name of the part
+  local own="^\.ci/$1\$"
+  [[ "$1" != publish ]] || own+='|^\.ci/first-program$'
+  [[ "$1" != publish && "$1" != archives ]] || own+='|^examples/service/archive/'
+  without_path '^\.ci/(full|passed|sources\.sh|run|changed-tests|explore)$' \
+    | without_path '^\.ci/(archives|first-program|publish|smoke|spring|torture)$|^examples/service/archive/' "$own"
+}
+
+# Of the examples, keeps those that the pom.xml of a module names.
+examples_for() { # argument: the module
+  local named
+  named="$(sed -nE 's,.*<artifactId>skywalker-([a-z]+)<.*,|\1,p' "$1/pom.xml" | tr -d '\n')"
+  case "$1" in
+    examples/torture) cat ;; # It starts the jars of the services.
+    examples/*) without_path '^examples/' "^examples/(pom\.xml\$|(${1#*/}$named)/)" ;;
+    *) without_path '^examples/' ;;
   esac
 }
 
@@ -36,9 +55,29 @@ tests_of_module() { # argument: the module
   without_path '/src/test/' "^($1|$sharing)/src/" | without_path 'Test\.java$' "^$1/src/"
 }
 
-# Keeps the test kit only for a module that uses it, because many failing seeds change it.
-test_kit_for() { # argument: the module
-  if grep -qF '<artifactId>skywalker-testkit<' "$1/pom.xml"; then
+# Whether a step may run a source of its module. Only its tag or its list of classes can exclude a test.
+may_run() { # arguments: the source, command of the step
+  local command="${*:2} "
+  [[ "$1" == *Test.java ]] || return 0
+  if [[ "$command" =~ \ -Dtest=([A-Za-z0-9,]+)\  ]]; then
+    [[ ",${BASH_REMATCH[1]}," == *",$(basename "$1" .java),"* ]]
+  elif [[ "$command" =~ \ -Dincluded\.tests=([a-z]+)\  || "$command" =~ \ -P(upgrade)\  ]]; then
+    grep -qF "@Tag(\"${BASH_REMATCH[1]}\")" "$1"
+  fi
+}
+
+uses_test_kit() { # arguments: the module, command of the step
+  local source
+  grep -qF '<artifactId>skywalker-testkit<' "$1/pom.xml" || return 1
+  for source in $(git grep -lF --untracked io.github.skywalker.testkit -- "$1/src"); do
+    ! may_run "$source" "${@:2}" || return 0
+  done
+  return 1
+}
+
+# Keeps the test kit only for a step that uses it, because many failing seeds change it.
+test_kit_for() { # arguments: the module, command of the step
+  if uses_test_kit "$@"; then
     cat
   else
     without_test_kit
@@ -62,13 +101,13 @@ pages_of_tests() {
   without_path '\.md$|/docs/.*\.(svg|png)$' "(${pages:-none})\$" <<< "$sources"
 }
 
-# Prints the sources of a step. The scripts that only start steps are left out, because the key has the command of the step.
+# Prints the sources of a step.
 sources_of() { # arguments: name of the part, command of the step
   local sources module
-  sources="$(modules_of_part "$1" <<< "$all_sources" | without_path '^\.ci/(full|passed|sources\.sh|run|changed-tests|explore)$')"
+  sources="$(modules_of_part "$1" <<< "$all_sources" | scripts_of_part "$1")"
   if [[ "$*" =~ \ -pl\ ([a-z/]+)\ surefire:test ]]; then
     module="${BASH_REMATCH[1]}"
-    sources="$(tests_of_module "$module" <<< "$sources" | test_kit_for "$module")"
+    sources="$(tests_of_module "$module" <<< "$sources" | examples_for "$module" | test_kit_for "$module" "${@:2}")"
   elif [[ "$1" != archives ]]; then # These steps run no test classes of the other modules. The archives contain one.
     sources="$(without_path 'Test\.java$' '^examples/(versions|reports/typical)/' <<< "$sources")"
   fi

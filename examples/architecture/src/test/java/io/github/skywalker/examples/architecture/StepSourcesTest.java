@@ -33,6 +33,7 @@ class StepSourcesTest {
           "examples/journey/pom.xml",
           "examples/journey/src/main/java/Server.java",
           "examples/journey/src/test/java/ServerTest.java",
+          "examples/service/src/main/java/Launcher.java",
           "paxos/pom.xml",
           "paxos/src/main/java/Node.java",
           "paxos/src/test/java/Cluster.java",
@@ -41,10 +42,12 @@ class StepSourcesTest {
 
   private static final List<String> OTHERS =
       List.of(
+          ".ci/archives",
           ".ci/passed",
           ".ci/run",
           "docs/read.md",
           "examples/saber/src/main/java/Server.java",
+          "examples/service/archive/common.xml",
           "paxos/src/test/java/NodeTest.java",
           "paxos/testkit/src/main/java/Simulation.java",
           "paxos/testkit/src/test/resources/seeds.txt");
@@ -59,6 +62,7 @@ class StepSourcesTest {
       }
     }
     write("paxos/pom.xml", "<goal>test-jar</goal>");
+    write("examples/journey/pom.xml", "<artifactId>skywalker-service</artifactId>");
     write("examples/journey/src/test/java/ServerTest.java", "@Tag(\"long\") \"docs/read.md\"");
   }
 
@@ -68,12 +72,42 @@ class StepSourcesTest {
   }
 
   @Test
-  void aStepDependsOnTheTestKitIfItsModuleUsesIt() throws Exception {
-    write("examples/journey/pom.xml", "<artifactId>skywalker-testkit</artifactId>");
+  void aStepDependsOnTheTestKitIfItMayRunATestThatUsesIt() throws Exception {
+    useTestKitIn("KitTest.java");
 
-    String sources = run("sources_of " + JOURNEY);
+    assertTrue(dependsOnTestKit(""));
+    assertTrue(dependsOnTestKit("-Dincluded.tests=extended"));
+    assertTrue(dependsOnTestKit("-Dtest=ServerTest,KitTest"));
+    assertTrue(dependsOnTestKit("'-Dtest=K*'"));
+    assertFalse(dependsOnTestKit("-Dincluded.tests=long"));
+    assertFalse(dependsOnTestKit("-Pupgrade"));
+    assertFalse(dependsOnTestKit("-Dtest=ServerTest"));
+  }
 
-    assertTrue(sources.contains("paxos/testkit/src/main/java/Simulation.java"), sources);
+  @Test
+  void allStepsOfAModuleDependOnTheTestKitIfAHelperUsesIt() throws Exception {
+    useTestKitIn("Helper.java");
+
+    assertTrue(dependsOnTestKit("-Dincluded.tests=long"));
+    assertTrue(dependsOnTestKit("-Dtest=ServerTest"));
+  }
+
+  @Test
+  void theArchivesDependOnTheirScriptOnTheirDescriptorAndOnTestClasses() throws Exception {
+    String sources = run("sources_of archives real_time archives .ci/archives");
+
+    for (String file : List.of(".ci/archives", "archive/common.xml", "NodeTest.java")) {
+      assertTrue(sources.contains(file), file);
+    }
+  }
+
+  @Test
+  void theTestsOfTheLibraryDependOnNoExampleAndThoseOfTortureOnAllServices() throws Exception {
+    write("examples/torture/pom.xml", "");
+    String step = "sources_of long-inputs tests name -- -pl ";
+
+    assertFalse(run(step + "paxos surefire:test").contains("examples/"));
+    assertTrue(run(step + "examples/torture surefire:test").contains("examples/saber/"));
   }
 
   @Test
@@ -102,6 +136,17 @@ class StepSourcesTest {
 
     assertTrue(root.resolve(".ci/steps.sh").toFile().setExecutable(true));
     assertNotEquals(edited, run("key_of " + JOURNEY));
+  }
+
+  private void useTestKitIn(String source) throws IOException {
+    write("examples/journey/pom.xml", "<artifactId>skywalker-testkit</artifactId>");
+    write(
+        "examples/journey/src/test/java/" + source,
+        "import io.github.skywalker.testkit.Simulation; @Tag(\"extended\")");
+  }
+
+  private boolean dependsOnTestKit(String option) throws Exception {
+    return run("sources_of " + JOURNEY + " " + option).contains("/Simulation.java");
   }
 
   private void write(String file, String text) throws IOException {
