@@ -60,12 +60,12 @@ class FullVolumeTest {
   /** Stores values that cannot be compressed, under keys in no order. */
   private final class Blobs extends RocksMachine<String, String, String> {
     private final int node;
-    private final RocksWriter firstWriter;
+    private final DatabaseHandle firstDatabase;
 
     Blobs(int node, RocksDatabase database) {
       super(database, CODECS);
       this.node = node;
-      this.firstWriter = database.handle().present().writer;
+      this.firstDatabase = database.handle();
     }
 
     @Override
@@ -88,7 +88,8 @@ class FullVolumeTest {
         case "delete" -> state.delete(key(words[1]));
         case "stall" -> {
           if (node == Integer.parseInt(words[1])) { // Like a write on a disk that stays full.
-            Await.slowly(300, "the end of the wait").until(firstWriter::isStopping);
+            RocksWriter writer = firstDatabase.present().writer;
+            Await.slowly(300, "the end of the wait").until(writer::isStopping);
             throw new UncheckedIOException(new IOException("the disk is full"));
           }
         }
