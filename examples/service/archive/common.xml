@@ -56,6 +56,7 @@
         <include>paxos/testkit/src/main/**/Scenario.java</include>
         <include>paxos/testkit/src/main/**/scenarios/*.java</include>
         <include>examples/benchmark/src/**/Limit.java</include>
+        <include>examples/echo/src/main/**</include>
         <include>examples/journey/src/**/ReplicaReads.java</include>
         <include>examples/journey/src/**/RoutedBatcher.java</include>
         <include>examples/journey/src/**/Database.java</include>
