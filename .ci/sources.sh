@@ -18,12 +18,25 @@ without_path() { # arguments: a pattern, and optionally one for paths that stay 
 # The tests of storage and paxos compile some classes of the test kit, and share them in their test jars.
 without_test_kit() { without_path '^paxos/testkit/' '/testkit/(disk/|sim/world/(Draws|Scheduler|package-info)\.java$)'; }
 
+without_model() { without_path '^paxos/src/test/model/'; }
+
+with_examples() { # argument: the names of the examples that stay, separated by "|"
+  without_path '^examples/' "^examples/(pom\.xml\$|($1)/)"
+}
+
+# Torture starts the jars of the services, which its pom.xml does not name.
+examples_of_torture='torture|service|journey|saber|ledger'
+
 # Keeps the modules of a part. A part that is not named here keeps all, and the module of its step narrows them.
 modules_of_part() { # argument: the name of the part
   case "$1" in
     model) with_path '^(\.ci/|\.mvn/|pom\.xml$|paxos/pom\.xml$|paxos/src/test/.*model/|util/.*/Jvm\.java$)' ;;
-    spring | torture | races) without_test_kit ;;
-    *) cat ;;
+    archives | publish) cat ;;
+    platforms) without_model | with_examples versions ;;
+    spring) without_model | without_test_kit | with_examples reports ;;
+    torture) without_model | without_test_kit | with_examples "$examples_of_torture" ;;
+    races) without_model | without_test_kit | with_examples benchmark ;;
+    *) without_model ;;
   esac
 }
 
@@ -42,8 +55,8 @@ examples_for() { # argument: the module
   local named
   named="$(sed -nE 's,.*<artifactId>skywalker-([a-z]+)<.*,|\1,p' "$1/pom.xml" | tr -d '\n')"
   case "$1" in
-    examples/torture) cat ;; # It starts the jars of the services.
-    examples/*) without_path '^examples/' "^examples/(pom\.xml\$|(${1#*/}$named)/)" ;;
+    examples/torture) with_examples "$examples_of_torture" ;;
+    examples/*) with_examples "${1#*/}$named" ;;
     *) without_path '^examples/' ;;
   esac
 }

@@ -49,6 +49,7 @@ class StepSourcesTest {
           "examples/saber/src/main/java/Server.java",
           "examples/service/archive/common.xml",
           "paxos/src/test/java/NodeTest.java",
+          "paxos/src/test/model/Lease.tla",
           "paxos/testkit/src/main/java/Simulation.java",
           "paxos/testkit/src/test/resources/seeds.txt");
 
@@ -108,6 +109,26 @@ class StepSourcesTest {
 
     assertFalse(run(step + "paxos surefire:test").contains("examples/"));
     assertTrue(run(step + "examples/torture surefire:test").contains("examples/saber/"));
+  }
+
+  @Test
+  void aScriptDependsOnlyOnTheExamplesThatItStarts() throws Exception {
+    write("examples/reports/typical/pom.xml", "");
+    String spring = run("sources_of spring real_time name .ci/spring");
+    String torture = run("sources_of torture real_time name .ci/torture");
+
+    assertTrue(spring.contains("examples/reports/"));
+    assertFalse(spring.contains("examples/journey/"));
+    assertTrue(torture.contains("examples/journey/"));
+    assertFalse(torture.contains("examples/reports/"));
+  }
+
+  @Test
+  void theModelCountsForItsOwnStepButNotForOtherTestsOfItsModule() throws Exception {
+    String step = " tests name -- -pl paxos surefire:test";
+
+    assertTrue(run("sources_of model" + step).contains("Lease.tla"));
+    assertFalse(run("sources_of library" + step).contains("Lease.tla"));
   }
 
   @Test
