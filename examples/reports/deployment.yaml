@@ -33,7 +33,7 @@ spec:
             matchLabels: { app: reports }
       containers:
         - name: reports
-          image: reports:0.6.0
+          image: reports:0.7.0
           env:
             - { name: SKYWALKER_JOIN, value: "reports-peers:7001" }
             - { name: SKYWALKER_EPHEMERAL, value: "true" }

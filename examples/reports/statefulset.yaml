@@ -33,7 +33,7 @@ spec:
             matchLabels: { app: reports }
       containers:
         - name: reports
-          image: reports:0.6.0
+          image: reports:0.7.0
           env:
             - name: POD_NAME
               valueFrom:
