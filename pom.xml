@@ -56,23 +56,29 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The profile "coverage" adds the JaCoCo agent. -->
     <argLine/>
     <!-- Most test JVMs end before the optimizing compiler and the default collector pay off. The long runs use them.
          Without verification of byte code, a JVM starts sooner. The scripts in .ci and the modules "versions" do verify it. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.compiler>
     <test.pages/>
-    <!-- Allows -pl paxos -am -Dtest=…, although the other modules do not have this test. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- Tests with the tag "extended" take long, and run only with -Pextended. Tests with the tag
-         "upgrade" need the last release in addition to this build, and run only with -Pupgrade or
-         -Pextended. Tests with the tag "long" run only with -Plong. Some other tests run longer with
-         -Plong: they read the property with Boolean.getBoolean("long"). .ci/full runs the tag "model" apart.
-         The tag "real-time" selects no tests; see .mvn/SideBySide.groovy and .ci/steps.sh. -->
+    <!-- The options of the test JVMs that only one module needs. -->
+    <test.options/>
+    <test.jvm>-Xmx2g ${test.compiler} ${test.pages} ${test.options}</test.jvm>
+    <!-- The tags of the tests that run; see paxos/docs/testing.md. Failsafe runs those that also have the tag "real-time",
+         and Surefire runs the others. -->
+    <test.tags>!(extended | upgrade | long | lint)</test.tags>
+    <surefire.tags>(${test.tags}) &amp; !real-time</surefire.tags>
+    <failsafe.tags>(${test.tags}) &amp; real-time</failsafe.tags>
+    <!-- The numbers of test JVMs of a module. Tests with real time wait for much of their time. -->
+    <surefire.forks>1</surefire.forks>
+    <failsafe.forks>2</failsafe.forks>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Some tests take more kills, seeds and inputs with -Plong. They read Boolean.getBoolean("long"). -->
     <long>false</long>
-    <excluded.tests>long | upgrade | extended | lint</excluded.tests>
-    <included.tests/>
-    <!-- The directory for the reports of tests, in the directory "target". Each step of the CI has its own. -->
-    <test.reports>surefire-reports</test.reports>
+    <!-- The directories for the reports of tests, in the directory "target". Each step of the CI has its own. -->
+    <surefire.reports>surefire-reports</surefire.reports>
+    <failsafe.reports>failsafe-reports</failsafe.reports>
     <!-- The time limit of each test method, and of each method that runs before or after it. At the
          limit the test fails, and the stacks of all threads are printed. -->
     <test.timeout>10 m</test.timeout>
@@ -495,12 +501,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <!-- The property argLine is empty, unless the profile "coverage" adds the JaCoCo agent. -->
-            <argLine>@{argLine} -Xmx2g ${test.compiler} ${test.pages}</argLine>
-            <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
+            <argLine>@{argLine} ${test.jvm}</argLine>
+            <groups>${surefire.tags}</groups>
+            <forkCount>${surefire.forks}</forkCount>
+            <reportsDirectory>${project.build.directory}/${surefire.reports}</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
-            <groups>${included.tests}</groups>
-            <excludedGroups>${excluded.tests}</excludedGroups>
             <systemPropertyVariables>
               <long>${long}</long>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
@@ -508,8 +513,34 @@
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
-            <!-- A module may lack the test that -Dtest=… names. -->
+            <!-- Allows -pl paxos -am -Dtest=…, although the other modules do not have this test. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${maven-surefire-plugin.version}</version>
+          <configuration>
+            <argLine>@{argLine} ${test.jvm}</argLine>
+            <groups>${failsafe.tags}</groups>
+            <forkCount>${failsafe.forks}</forkCount>
+            <reportsDirectory>${project.build.directory}/${failsafe.reports}</reportsDirectory>
+            <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <long>${long}</long>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
+            <!-- The tag selects these tests, and not the name. -->
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
+            <!-- The jar of a service also contains its dependencies, and the jar of a library has a module descriptor. -->
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <!-- Failsafe itself ignores this option from version 3.6 on. -->
+            <skipTests>${skipTests}</skipTests>
           </configuration>
         </plugin>
         <plugin>
@@ -553,26 +584,17 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Runs the scripts that shorten the output and schedule the tests. They say when they apply. -->
       <plugin>
-        <groupId>org.codehaus.gmavenplus</groupId>
-        <artifactId>gmavenplus-plugin</artifactId>
-        <inherited>false</inherited>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <phase>validate</phase>
             <goals>
-              <goal>execute</goal>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
             </goals>
           </execution>
         </executions>
-        <configuration>
-          <includeClasspath>PLUGIN_ONLY</includeClasspath>
-          <scripts>
-            <script>.mvn/ShortOutput.groovy</script>
-            <script>.mvn/SideBySide.groovy</script>
-          </scripts>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -606,7 +628,7 @@
       <id>lint</id>
       <properties>
         <!-- Adds the tests with the tag "lint". -->
-        <excluded.tests>long | upgrade | extended</excluded.tests>
+        <test.tags>!(extended | upgrade | long)</test.tags>
       </properties>
       <build>
         <pluginManagement>
@@ -708,16 +730,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Hides the output of plugins and tests; see .mvn/ShortOutput.groovy. -Dtest=… and -P-short-output show it. -->
-    <profile>
-      <id>short-output</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-    </profile>
-    <!-- -Dtest=… also runs tests with the tag "extended". -->
+    <!-- With -Dtest=…, Surefire runs the named tests and prints their output, also those with the tags "extended" and "real-time". -->
     <profile>
       <id>named-tests</id>
       <activation>
@@ -726,7 +739,10 @@
         </property>
       </activation>
       <properties>
-        <excluded.tests>long | upgrade</excluded.tests>
+        <test.tags>!(upgrade | long)</test.tags>
+        <surefire.tags>${test.tags}</surefire.tags>
+        <skipITs>true</skipITs>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <!-- Runs all tests, including those that take too long for a normal build. -->
@@ -735,7 +751,8 @@
       <properties>
         <long>true</long>
         <test.compiler/>
-        <excluded.tests>upgrade</excluded.tests>
+        <test.tags>!upgrade</test.tags>
+        <failsafe.forks>1</failsafe.forks>
         <test.timeout>12 h</test.timeout>
       </properties>
     </profile>
@@ -743,8 +760,8 @@
     <profile>
       <id>upgrade</id>
       <properties>
-        <excluded.tests/>
-        <included.tests>upgrade</included.tests>
+        <test.tags>upgrade</test.tags>
+        <failsafe.forks>1</failsafe.forks>
         <!-- The test builds the last release if necessary. -->
         <test.timeout>1 h</test.timeout>
       </properties>
@@ -753,8 +770,8 @@
     <profile>
       <id>extended</id>
       <properties>
-        <excluded.tests>long</excluded.tests>
-        <included.tests>extended | upgrade</included.tests>
+        <test.tags>(extended | upgrade) &amp; !long</test.tags>
+        <failsafe.forks>1</failsafe.forks>
         <test.timeout>1 h</test.timeout>
       </properties>
     </profile>
@@ -804,6 +821,13 @@
       </activation>
       <properties>
         <test.timeout>7 d</test.timeout>
+      </properties>
+    </profile>
+    <!-- The optimizing compiler, with limits that let it pay off within the first minute of a simulation. -->
+    <profile>
+      <id>simulation</id>
+      <properties>
+        <test.compiler>-XX:+UseParallelGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500</test.compiler>
       </properties>
     </profile>
     <!-- Deploys signed artifacts, whose poms have no parent and no properties. The BOM has a copy of this profile. -->

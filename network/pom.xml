@@ -15,6 +15,11 @@
   <name>Skywalker network</name>
   <description>Links between nodes: frames, handshake and TLS over netty.</description>
 
+  <properties>
+    <!-- Netty tracks every buffer. A test class fails if it does not release a buffer. -->
+    <test.options>-Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.github.skywalker.network.CountingLeakDetector</test.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>
@@ -94,17 +99,6 @@
             <phase>process-classes</phase>
           </execution>
         </executions>
-      </plugin>
-      <!-- Netty tracks every buffer. A test class fails if it does not release a buffer. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
-            <io.netty.customResourceLeakDetector>io.github.skywalker.network.CountingLeakDetector</io.netty.customResourceLeakDetector>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -16,7 +16,8 @@
   <description>The protocol as a pure core, its groups, and the node that hosts them.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <!-- Most other modules wait for this one, so its tests have both processors. -->
+    <surefire.forks>2</surefire.forks>
   </properties>
 
   <dependencies>
@@ -182,14 +183,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Many of these tests wait for timeouts. -->
-          <forkCount>${test.forks}</forkCount>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 
@@ -340,72 +333,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- Also runs the tests of whole nodes again, in real time and with four group loops instead of one. -->
-    <profile>
-      <id>extended</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>four-group-loops</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups combine.self="override"/>
-                  <includes>
-                    <include>**/NodeTest.java</include>
-                    <include>**/NodeThreadsTest.java</include>
-                    <include>**/FileSystemFaultTest.java</include>
-                    <include>**/MasterTest.java</include>
-                    <include>**/MembershipTest.java</include>
-                    <include>**/ManyGroupsTest.java</include>
-                    <include>**/CallersTest.java</include>
-                    <include>**/BadPeersTest.java</include>
-                    <include>**/CheckpointTest.java</include>
-                    <include>**/DiskFaultTest.java</include>
-                    <include>**/BulkMembershipChangeTest.java</include>
-                    <include>**/FailoverTest.java</include>
-                    <include>**/FollowerTest.java</include>
-                    <include>**/SlowMachineTest.java</include>
-                    <include>**/SyncBoundaryTest.java</include>
-                    <include>**/SecureNodeTest.java</include>
-                  </includes>
-                  <systemPropertyVariables>
-                    <groupLoops>4</groupLoops>
-                    <realTime>true</realTime>
-                  </systemPropertyVariables>
-                  <reportNameSuffix>four-group-loops</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Runs the whole model, including the runs that take minutes. The results are in
          target/model-report.md. -->
     <profile>
       <id>model</id>
       <properties>
         <test.timeout>7 d</test.timeout>
+        <test.options>-Dmodel.runs=all</test.options>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <model.runs>all</model.runs>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -32,4 +32,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.os }}
-          path: '**/target/surefire-reports'
+          path: '**/target/*-reports'

@@ -21,6 +21,7 @@
     <micrometer.spring-boot.version>1.15.12</micrometer.spring-boot.version>
     <!-- The version that Spring Boot 3.0 brings. -->
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
+    <test.options>-Dmicrometer.version=${micrometer.version}</test.options>
   </properties>
 
   <dependencies>
@@ -59,15 +60,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <micrometer.version>${micrometer.version}</micrometer.version>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>

@@ -18,7 +18,7 @@
   <properties>
     <main.class>io.github.skywalker.examples.journey.Main</main.class>
     <!-- This module is built last, so its tests have both processors. -->
-    <test.forks>2</test.forks>
+    <surefire.forks>2</surefire.forks>
     <!-- The Redis clients of the tests. -->
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -160,13 +160,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>${test.forks}</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <filters combine.children="append">
@@ -189,20 +182,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- These tests start many processes, and have time limits. -->
-    <profile>
-      <id>extended</id>
-      <properties>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <id>long</id>
-      <properties>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-  </profiles>
 </project>

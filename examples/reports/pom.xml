@@ -15,6 +15,10 @@
   <name>Skywalker reports</name>
   <description>A Spring Boot application with a scheduled job, a fenced lock and a map.</description>
 
+  <properties>
+    <test.options>"-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</test.options>
+  </properties>
+
   <!-- ShedLock would bring earlier versions of some parts of Spring. -->
   <dependencyManagement>
     <dependencies>
@@ -75,15 +79,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <jdk.net.hosts.file>${project.basedir}/src/test/resources/hosts</jdk.net.hosts.file>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

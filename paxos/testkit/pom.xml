@@ -85,40 +85,6 @@
   </build>
 
   <profiles>
-    <!-- Also runs more seeds of the simulator. -->
-    <profile>
-      <id>extended</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>more-seeds</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups combine.self="override"/>
-                  <includes>
-                    <include>**/SimulationTest.java</include>
-                  </includes>
-                  <!-- These tests ignore the number of seeds, and have run already. -->
-                  <excludedGroups>fixed-seeds</excludedGroups>
-                  <!-- This run is long enough for the optimizing compiler. -->
-                  <argLine>@{argLine} -Xmx2g -XX:+UseParallelGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500</argLine>
-                  <systemPropertyVariables>
-                    <seeds>400</seeds>
-                  </systemPropertyVariables>
-                  <reportNameSuffix>more-seeds</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- The simulator mostly runs code of other modules, so the report of this module covers them as well. -->
     <profile>
       <id>coverage</id>
