@@ -1,11 +1,13 @@
-# The steps of .ci/run and .ci/full: their table, the repetition of tests with real time, and the last lines of the output.
-# The script that sources this file works in the root of the repository, and sets $results to an empty directory. A failed step
-# does not stop the others. Steps may run side by side, so all results are kept in files.
+# The steps of .ci/run, .ci/release and .ci/explore: their table, the repetition of tests with real time, and the last lines of
+# the output. The script that sources this file works in the root of the repository, and sets $results to an empty directory.
+# A failed step does not stop the others. Steps may run side by side, so all results are kept in files.
+
+source "$(dirname "${BASH_SOURCE[0]}")/commit.sh"
 
 mkdir -p "$results"/{logs,repeat}
 : > "$results/steps"
 : > "$results/counts"
-: > "$results/repeated"
+: > "$results/notes"
 : > "$results/failed"
 started=$(date +%s)
 background=()
@@ -33,8 +35,24 @@ timed() ( # arguments: name, command
 
 fail() { echo "$1" >> "$results/failed"; }
 
+# Prints the words of a command as a person would type them.
+quoted() {
+  local word words=()
+  for word in "$@"; do
+    [[ "$word" =~ ^[[:alnum:]_./,=@:-]+$ ]] || word="${word@Q}"
+    words+=("$word")
+  done
+  echo "${words[*]}"
+}
+
+# Prints the modules that have a test class with a text, separated by commas.
+modules_with() { # arguments: text, pattern of the class, sources to leave out
+  git grep -lF "$1" -- "*/src/test/java/*/$2.java" "${@:3}" | sed 's,/src/.*,,' | sort -u | paste -sd ,
+}
+
 # Notes a failed test with real time. "repeat_alone" runs the command later.
-note_for_repetition() { # arguments: step, name of the test, files with its first output separated by ":", command
+note_for_repetition() { # arguments: step, name of the test, files with its first output separated by ":",
+  #                         the command for people, the command for this script
   local note files
   note="$(mktemp -d "$results/repeat/$1.XXXX")"
   echo "$1" > "$note/step"
@@ -42,7 +60,8 @@ note_for_repetition() { # arguments: step, name of the test, files with its firs
   IFS=: read -ra files <<< "$3"
   cp "${files[0]}" "$note/failure.txt"
   [[ ! -f "${files[1]:-}" ]] || cp "${files[1]}" "$note/output.txt"
-  printf '%q ' "${@:4}" > "$note/command"
+  echo "$4" > "$note/recorded"
+  printf '%q ' "${@:5}" > "$note/command"
 }
 
 # A step that is never repeated.
@@ -52,7 +71,7 @@ check() { # arguments: name, command
 
 # A step that is one test with real time.
 real_time() { # arguments: name, command
-  timed "$@" || note_for_repetition "$1" "$1" "$results/logs/$1.log" "${@:2}"
+  timed "$@" || note_for_repetition "$1" "$1" "$results/logs/$1.log" "$(quoted "${@:2}")" "${@:2}"
 }
 
 # Prints the files that match a pattern in all modules. "find" would fail when another step deletes a directory.
@@ -90,8 +109,8 @@ uses_real_time() { # argument: a test, as for -Dtest
 maven_tests() { # arguments: name of the step, arguments of Maven
   local passed failed
   in_modules "target/reports/$1" | xargs -r rm -r
-  if ! mvn -B -ntp -Dtest.reports="reports/$1" -DtempDir="surefire-$1" -Dmaven.test.failure.ignore \
-    -Dmaven.test.redirectTestOutputToFile "${@:2}"; then
+  if ! mvn -B -ntp -Dsurefire.reports="reports/$1" -Dfailsafe.reports="reports/$1" -DtempDir="surefire-$1" \
+    -Dmaven.test.failure.ignore -Dmaven.test.redirectTestOutputToFile "${@:2}"; then
     touch "$results/$1.broken"
     return 1
   fi
@@ -102,25 +121,24 @@ maven_tests() { # arguments: name of the step, arguments of Maven
 
 # A step with tests of Maven. The options before "--" also apply to a repetition; the arguments after it select the tests.
 tests() { # arguments: name, options, "--", further arguments
-  local name="$1" options=() report test goal=surefire:test argument named=
+  local name="$1" options=() report module test named=
   shift
   while [[ "$1" != -- ]]; do
     options+=("$1")
     shift
   done
   shift
-  for argument in "$@"; do
-    [[ "$argument" != surefire:test@* ]] || goal="$argument"
-  done
 
   if ! timed "$name" maven_tests "$name" "${options[@]}" "$@"; then
     for report in $(reports "$name" | xargs -r grep -LE '^Tests run: [0-9]+, Failures: 0, Errors: 0,'); do
       named="$(failed_tests "$report")"
       [[ -n "$named" ]] || fail "$name: see $report"
+      module="${report%/target/*}"
       for test in $named; do
-        if uses_real_time "$test" || [[ " ${options[*]} " == *' -DrealTime=true '* ]]; then
+        if uses_real_time "$test"; then
           note_for_repetition "$name" "$test" "$report:${report%.txt}-output.txt" \
-            maven_tests "$name-again" "${options[@]}" -pl "${report%/target/*}" "$goal" -Dtest="$test"
+            "$(quoted mvn -pl "${module#./}" -am package "${options[@]}" -Dtest="$test")" \
+            maven_tests "$name-again" "${options[@]}" -pl "$module" surefire:test -Dtest="$test"
         else
           fail "$name: $test"
         fi
@@ -131,17 +149,18 @@ tests() { # arguments: name, options, "--", further arguments
   counts "$name" >> "$results/counts"
 }
 
-# Repeats each failed test with real time once. Nothing else may run meanwhile.
+# Repeats each failed test with real time once, and records it as an open failure if it then passes. Nothing else may run meanwhile.
 repeat_alone() {
   local note name
   for note in "$results"/repeat/*/; do
     [[ -f "$note/command" ]] || continue
     name="$(cat "$note/name")"
     if eval "timed again-$(basename "$note") $(cat "$note/command")"; then
+      record "$(cat "$note/recorded")" "passed only when it was repeated"
       {
         echo "$name passed only when it was repeated. That is a bug: trace it. Its first output is in ${note#"$PWD/"}, and begins:"
         head -n 40 "$note/failure.txt" | cut -c 1-300 | sed 's/^/    | /'
-      } >> "$results/repeated"
+      } >> "$results/notes"
     else
       fail "$(cat "$note/step"): $name, also when it was repeated"
     fi
@@ -165,20 +184,31 @@ await_background() {
   background=()
 }
 
-# Prints the table, the totals, the failures and the repeated tests, and sets the exit status.
-finish() {
-  local status=$? job
-  for job in $(jobs -pr); do
-    kill -- "-$job" || true
+stop_background() {
+  local job
+  for job in "${background[@]}"; do
+    kill -- "-$job" 2> /dev/null || true # It may have ended.
+    wait "$job" 2> /dev/null || true
   done
+  background=()
+}
+
+# Prints the table, the totals, the repeated tests and the failures, and sets the exit status.
+finish() {
+  local status=$?
+  stop_background
   ((status == 0)) || [[ -s "$results/failed" ]] || fail "the script itself, with status $status"
   echo
   printf '%-44s %-7s %7s %7s %7s\n' step result start elapsed CPU
   cat "$results/steps"
-  echo "All steps together took $(elapsed) s."
+  echo "All steps together took $(elapsed) s, at commit $commit."
   awk -v failed="$(wc -l < "$results/failed")" '{ passed += $1; skipped += $3 }
     END { printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped }' "$results/counts"
-  cat "$results/repeated"
+  cat "$results/notes"
+  if [[ -n "$(list_open_failures)" ]]; then
+    echo "Repair these open failures, and delete their lines from $open_failures:"
+    list_open_failures | sed 's/^/    /'
+  fi
   sed 's/^/FAILED: /' "$results/failed"
   [[ ! -s "$results/failed" ]] || exit 1
 }

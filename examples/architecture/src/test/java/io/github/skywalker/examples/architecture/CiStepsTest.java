@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.architecture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,9 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the steps of the CI with a substitute for Maven, which writes reports as Surefire does. */
 @EnabledOnOs(OS.LINUX)
+@Tag("lint")
 class CiStepsTest {
-
-  private static final Path STEPS = Path.of("../../.ci/steps.sh").toAbsolutePath();
 
   private static final String REAL_TIME = "@Tag(\"real-time\")";
 
@@ -43,17 +40,19 @@ class CiStepsTest {
       }
       mvn() {
         echo "$*" >> calls
-        reports="$(sed -E 's/.*-Dtest.reports=([^ ]*).*/\\1/' <<< "$*")"
+        reports="$(sed -E 's/.*-Dsurefire.reports=([^ ]*).*/\\1/' <<< "$*")"
         eval "$(sed -n "$(wc -l < calls)p" script)"
       }
       """;
 
   @TempDir Path root;
 
+  private CiSandbox ci;
   private String output;
 
   @BeforeEach
-  void writeSources() throws IOException {
+  void writeSources() throws Exception {
+    ci = new CiSandbox(root);
     Path sources = Files.createDirectories(root.resolve("module/src/test/java/p"));
     Files.writeString(sources.resolve("TimedTest.java"), REAL_TIME);
     Files.writeString(sources.resolve("PureTest.java"), "");
@@ -90,46 +89,18 @@ class CiStepsTest {
   }
 
   @Test
-  void aVirtualTestIsRepeatedIfItsStepUsesRealTime() throws Exception {
-    Files.write(root.resolve("script"), List.of("fails PureTest .a", "passes PureTest"));
+  void aTestThatPassesOnlyWhenRepeatedBecomesAnOpenFailure() throws Exception {
+    String commit = ci.commit();
 
-    assertTrue(run("tests step -DrealTime=true -- verify"), output);
-  }
+    assertTrue(runTests("fails TimedTest .waits", "passes TimedTest"), output);
 
-  /**
-   * The build and the steps look for the tag in the source of a test class. Two runs of a class
-   * would also write the same report, so that the second one could hide a failure of the first.
-   */
-  @Test
-  void onlyWholeTestClassesHaveTheTagOfRealTime() throws IOException {
-    List<Path> tagged = new ArrayList<>();
-    List<Path> misplaced = new ArrayList<>();
-    for (Path source : testSources()) {
-      for (String line : Files.readAllLines(source)) {
-        if (line.contains(REAL_TIME)) {
-          boolean isOfClass = line.equals(REAL_TIME) && source.toString().endsWith("Test.java");
-          (isOfClass ? tagged : misplaced).add(source);
-        }
-      }
-    }
-
-    assertEquals(List.of(), misplaced);
-    assertFalse(tagged.isEmpty());
-  }
-
-  private static List<Path> testSources() throws IOException {
-    List<String> modules = new ArrayList<>(Builds.modules());
-    modules.addAll(List.of("examples/architecture", "examples/versions"));
-    List<Path> sources = new ArrayList<>();
-    for (String module : modules) {
-      Path folder = Builds.ROOT.resolve(module).resolve("src/test/java");
-      if (Files.exists(folder)) {
-        try (Stream<Path> files = Files.walk(folder)) {
-          files.filter(Files::isRegularFile).forEach(sources::add);
-        }
-      }
-    }
-    return sources;
+    String line =
+        "mvn -pl module -am package -Poption '-Dtest=p.TimedTest#waits' # "
+            + commit
+            + ": passed only when it was repeated";
+    assertEquals(List.of(line), ci.openFailures());
+    assertTrue(runTests("passes TimedTest"), output);
+    assertTrue(output.endsWith(line + "\n"), output);
   }
 
   @Test
@@ -182,17 +153,13 @@ class CiStepsTest {
         String.join(
             "\n",
             "set -euo pipefail; results=$PWD/results; rm -rf results calls mark",
-            "source \"$0\"",
+            "source .ci/steps.sh",
             MAVEN,
             step,
             "repeat_alone");
-    Process bash =
-        new ProcessBuilder("bash", "-c", script, STEPS.toString())
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .start();
-    output = new String(bash.getInputStream().readAllBytes(), UTF_8);
-    return bash.waitFor() == 0;
+    int status = ci.run(script);
+    output = ci.output();
+    return status == 0;
   }
 
   private List<String> calls() throws IOException {

@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,8 +30,8 @@ final class ExplorerTest {
   }
 
   @Test
-  void failuresAndExceptionsAreAppendedWithTheirCommitAsSeedsForTheGate() throws Exception {
-    Path file = Files.writeString(directory.resolve("failed"), "3 # earlier\n");
+  void failuresAndExceptionsAreAppendedWithTheirCommandAndCommit() throws Exception {
+    Path file = Files.writeString(directory.resolve("failed"), "earlier\n");
     SeedDeadline simulator =
         new SeedDeadline(
             Duration.ofMinutes(1),
@@ -45,15 +43,19 @@ final class ExplorerTest {
             });
     AtomicInteger left = new AtomicInteger(10);
 
-    Map<Scenario, Integer> counts =
-        new Explorer(simulator, List.of(Scenario.LEASES), 10, file, "abc123")
+    Explorer.Counts counts =
+        new Explorer(simulator, new Seed(Scenario.LEASES, 10), file, "abc123")
             .run(() -> left.getAndDecrement() > 0);
 
-    assertEquals(Map.of(Scenario.LEASES, 10), counts);
-    assertTrue(Files.readAllLines(file).contains("leases 12 # abc123: two lines"));
+    assertEquals(new Explorer.Counts(10, 2), counts);
+    List<String> lines = Files.readAllLines(file).stream().sorted().toList();
+    assertEquals(3, lines.size());
+    assertEquals("earlier", lines.get(0));
     assertEquals(
-        Set.of(Seed.parse("3"), Seed.parse("leases 12"), Seed.parse("leases 15")),
-        Set.copyOf(SeedList.parse(Files.readString(file))));
+        "mvn -pl paxos/testkit -am package -Dtest='SimulationTest#noSeed*' -Dscenario=leases"
+            + " -DfirstSeed=12 -Dseeds=1 # abc123: two lines",
+        lines.get(1));
+    assertTrue(lines.get(2).matches(".* -DfirstSeed=15 .*a scripted exception.*"), lines.get(2));
   }
 
   @Test
@@ -64,7 +66,7 @@ final class ExplorerTest {
         new SeedDeadline(Duration.ofMillis(50), seed -> result(seed, never.join()));
     try {
       var unused =
-          new Explorer(simulator, List.of(Scenario.SWARM), 1, file, "abc123").run(() -> true);
+          new Explorer(simulator, new Seed(Scenario.SWARM, 1), file, "abc123").run(() -> true);
 
       assertTrue(Files.readString(file).contains("no end within"));
       assertTrue(simulator.run(Seed.parse("7")).failure().contains("not run"));

@@ -28,8 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>With {@code -Dmutants=full}, each variant runs with new seeds from several starting seeds
  * until the error is found, and the medians are reported and checked. With {@code -Dmutants=noted},
  * known seeds that no longer find the error are replaced in the sources. {@code -Dmutant=grant}
- * runs only the variants with this text in their names. {@code -Dmutants.parts=4} runs a quarter of
- * them, which {@code -Dmutants.part} selects.
+ * runs only the variants with this text in their names, and {@code -Dmutants.file=leases.txt} those
+ * of one file. {@code -Dmutants.parts=4} runs a quarter of them, which {@code -Dmutants.part}
+ * selects.
  */
 @Tag("extended")
 @ExtendWith(SilencedLogs.class)
@@ -38,6 +39,7 @@ class MutantTest {
   private static final boolean FULL = "full".equals(System.getProperty("mutants"));
   private static final boolean NOTED = "noted".equals(System.getProperty("mutants"));
   private static final String NAME_FILTER = System.getProperty("mutant", "");
+  private static final String FILE = System.getProperty("mutants.file");
   private static final int PARTS = Integer.getInteger("mutants.parts", 1);
   private static final long PART = Long.getLong("mutants.part", 0) % PARTS;
   private static final int TRIALS = 5;
@@ -61,7 +63,8 @@ class MutantTest {
 
   /** Variants without known seeds run only with {@code -Dmutants=full}. */
   static List<Mutant> mutants() throws IOException {
-    return Mutants.all().stream()
+    List<Mutant> candidates = FILE == null ? Mutants.all() : Mutants.in(FILE);
+    return candidates.stream()
         .filter(mutant -> mutant.name().contains(NAME_FILTER))
         .filter(mutant -> Math.floorMod(mutant.name().hashCode(), PARTS) == PART)
         .filter(mutant -> FULL || !mutant.seeds().isEmpty())

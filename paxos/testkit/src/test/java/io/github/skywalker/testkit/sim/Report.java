@@ -30,17 +30,24 @@ final class Report {
     return text(seed, result, remaining.toString());
   }
 
+  /** The command that runs a seed again. */
+  static String command(Seed seed) {
+    return "mvn -pl paxos/testkit -am package -Dtest='SimulationTest#noSeed*'"
+        + seed.scenario().option()
+        + " -DfirstSeed="
+        + seed.number()
+        + " -Dseeds=1";
+  }
+
   private static String text(Seed seed, SimulatedRun.Result result, String details) {
     return String.format(
         Locale.ROOT,
-        "%nseed %s: %s%n  hash %016x%n  %s%n  replay: mvn -pl paxos/testkit -am package"
-            + " -Dtest='SimulationTest#noSeed*'%s -DfirstSeed=%d -Dseeds=1 -Dshrink=true%n%s",
+        "%nseed %s: %s%n  hash %016x%n  %s%n  replay: %s -Dshrink=true%n%s",
         seed,
         result.failure(),
         result.hash(),
         result.configuration(),
-        seed.scenario().option(),
-        seed.number(),
+        command(seed),
         details);
   }
 }

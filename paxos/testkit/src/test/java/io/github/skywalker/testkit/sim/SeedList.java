@@ -9,16 +9,13 @@ import java.util.List;
 /** Reads the seeds that have failed, each with a comment on the error. */
 final class SeedList {
 
-  /** The failures that {@link Exploration} has found, and that are not corrected yet. */
-  static final String OPEN = "open-seeds.txt";
-
   private SeedList() {}
 
   static List<Seed> read() throws IOException {
-    return parse(resource("seeds.txt") + "\n" + resource(OPEN));
+    return parse(resource("seeds.txt"));
   }
 
-  static List<Seed> parse(String text) {
+  private static List<Seed> parse(String text) {
     return text.lines()
         .map(line -> line.replaceFirst("#.*", "").strip())
         .filter(line -> !line.isEmpty())

@@ -95,7 +95,6 @@ class SimulationTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SWARM")
   @Tag("extended")
-  @Tag("fixed-seeds")
   void eachDrawThatAScenarioNarrowsExists(Scenario scenario) {
     TreeSet<String> narrowed = new TreeSet<>(scenario.bias().names());
     for (long number = 1; number <= 20 && !narrowed.isEmpty(); number++) {
@@ -108,7 +107,6 @@ class SimulationTest {
   @ParameterizedTest
   @MethodSource("io.github.skywalker.testkit.sim.SeedList#read")
   @Tag("extended")
-  @Tag("fixed-seeds")
   @Execution(ExecutionMode.CONCURRENT)
   void seedsThatOnceFailedPassNow(Seed seed) {
     SimulatedRun.Result result = SeedDeadline.OF_SIMULATOR.run(seed);
