@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The address of a node, bound before the node serves connections. No other process can listen on
- * it. Incoming connections wait until {@link #open} is called.
+ * it. Incoming connections are closed until {@link #open} is called.
  */
 public interface BoundAddress extends Closeable {
 

@@ -304,8 +304,8 @@ public final class Dialer implements ClientTransport, AutoCloseable {
         close(
             isOpen
                 ? "it has closed the connection"
-                : "it has closed the connection without an answer. Check whether both ends use TLS,"
-                    + " or neither");
+                : "it has closed the connection without an answer. Unless it is still starting,"
+                    + " check whether both ends use TLS, or neither");
       }
 
       @Override

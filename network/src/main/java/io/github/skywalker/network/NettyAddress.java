@@ -8,17 +8,19 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A bound TCP address. The socket already listens, because otherwise another process could bind the
- * same port. Incoming connections wait in the queue of the socket until {@link #open} is called.
+ * same port.
+ *
+ * <p>Until {@link #open} is called, each connection is closed at once. A node reads its log
+ * meanwhile, which can take longer than a handshake may. Peers treat a closed connection like an
+ * address at which nothing listens, but they warn of a silent one.
  */
 public final class NettyAddress implements BoundAddress {
 
@@ -31,7 +33,7 @@ public final class NettyAddress implements BoundAddress {
   private final Channel socket;
   private final AtomicBoolean taken = new AtomicBoolean();
 
-  /** Handles accepted connections. It is set before the first connection is accepted. */
+  /** Handles accepted connections; null until {@link #open} is called. */
   private volatile @Nullable ChannelHandler incomingConnections;
 
   private NettyAddress(
@@ -83,12 +85,16 @@ public final class NettyAddress implements BoundAddress {
     ChannelFuture bound =
         transport
             .server()
-            .option(ChannelOption.AUTO_READ, false)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel connection) {
-                    connection.pipeline().addLast(Objects.requireNonNull(incomingConnections));
+                    ChannelHandler handler = incomingConnections;
+                    if (handler == null) {
+                      var unused = connection.close();
+                    } else {
+                      connection.pipeline().addLast(handler);
+                    }
                   }
                 })
             .bind(address)
@@ -122,7 +128,6 @@ public final class NettyAddress implements BoundAddress {
         new NettyNetwork(
             socket, transport, loops, options, handshake, tls, reporter, receiver, timeouts);
     incomingConnections = network.incomingConnections();
-    socket.config().setAutoRead(true);
     return network;
   }
 
