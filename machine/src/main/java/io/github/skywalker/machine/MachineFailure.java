@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.util.ExceptionText;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +37,9 @@ public record MachineFailure(
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));
   }
 
-  /** Whether the exception or one of its causes shows a lack of files, memory or permissions. */
-  public boolean showsShortage() {
-    return thrown != null && ExceptionText.namesShortage(thrown);
+  /** Returns the resource whose lack the exception or one of its causes shows. */
+  public Optional<String> lackedResource() {
+    return thrown == null ? Optional.empty() : ExceptionText.lackedResource(thrown);
   }
 
   /** Returns the numbers of the commands. */

@@ -3,6 +3,7 @@ package io.github.skywalker.util;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -31,12 +32,27 @@ public final class ExceptionText {
   static final Pattern MESSAGE =
       Pattern.compile(OPENING + "((?:(?!" + OPENING + ")[^\"\\\\\\n]|\\\\[\"\\\\])*+)\"");
 
-  /** Java and native libraries pass these errors of the system on only as text. */
-  private static final Pattern SHORTAGE =
-      Pattern.compile(
-          "Too many open files|Cannot allocate memory|Out of memory|Permission denied"
-              + "|Operation not permitted|Resource temporarily unavailable|Access is denied"
-              + "|AccessDeniedException|NoDescriptorException");
+  /**
+   * The words for a shortage of the process, each with the resource that is lacking. Java and
+   * native libraries pass these errors of the system on only as text.
+   */
+  private static final Map<String, String> RESOURCES =
+      Map.of(
+          "Too many open files", "open files",
+          "NoDescriptorException", "open files",
+          "Cannot allocate memory", "memory",
+          "Out of memory", "memory",
+          "Resource temporarily unavailable", "threads or the lock of a file",
+          "Permission denied", "permissions",
+          "Operation not permitted", "permissions",
+          "Access is denied", "permissions",
+          "AccessDeniedException", "permissions");
+
+  private static final Pattern SHORTAGE = Pattern.compile(String.join("|", RESOURCES.keySet()));
+
+  /** A full disk is no {@link ProcessShortage}, because the storage has its own remedy for it. */
+  private static final Pattern FULL_DISK =
+      Pattern.compile("No space left on device|Disk quota exceeded");
 
   private ExceptionText() {}
 
@@ -100,9 +116,18 @@ public final class ExceptionText {
     return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
   }
 
-  /** Whether the class or the message of an exception or of one of its causes names a shortage. */
-  public static boolean namesShortage(Throwable thrown) {
-    return chainOf(thrown).stream().anyMatch(cause -> shortageIn(of(cause)).isPresent());
+  /**
+   * Returns the resource, such as "open files", whose lack an exception or one of its causes names
+   * in its class or message.
+   */
+  public static Optional<String> lackedResource(Throwable thrown) {
+    return chainOf(thrown).stream().flatMap(cause -> resourceIn(of(cause)).stream()).findFirst();
+  }
+
+  private static Optional<String> resourceIn(String text) {
+    return FULL_DISK.matcher(text).find()
+        ? Optional.of("disk space")
+        : shortageIn(text).map(RESOURCES::get);
   }
 
   /** Returns an exception and its first causes, which may form a cycle. */

@@ -15,15 +15,13 @@ final class CommandWait {
   /** The time that running replicas get to reach the command, before the wait is reported. */
   private static final long PATIENCE_NANOS = 3_000_000_000L;
 
-  private static final String SHORTAGE =
-      ". If this process lacks open files, memory or permissions, correct only this node."
-          + " Otherwise,";
-
   private MachineFailure failure;
   private final long since;
   private String reason;
   private boolean provesDamage;
-  private boolean showsShortage;
+
+  /** The beginning of the advice if the failure shows a shortage; otherwise empty. */
+  private String shortageAdvice;
 
   /** The first node that has reported that it has executed the instance; 0 if none has. */
   private int executor;
@@ -37,15 +35,23 @@ final class CommandWait {
   CommandWait(MachineFailure failure, boolean provesDamage, Situation now) {
     this.provesDamage = provesDamage;
     this.failure = failure;
-    this.showsShortage = failure.showsShortage();
+    this.shortageAdvice = shortageAdvice(failure);
     this.since = now.nanos();
     this.reason = failure.describe() + advice(failure, now.hasFormat());
   }
 
+  private static String shortageAdvice(MachineFailure failure) {
+    return failure
+        .lackedResource()
+        .map(lack -> ". If this process lacks " + lack + ", correct only this node. Otherwise,")
+        .orElse("");
+  }
+
   /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
   private static String localAdvice(MachineFailure failure) {
-    if (failure.showsShortage()) {
-      return SHORTAGE;
+    String shortage = shortageAdvice(failure);
+    if (!shortage.isEmpty()) {
+      return shortage;
     }
     Throwable thrown = failure.thrown();
     return thrown instanceof IOException || thrown instanceof UncheckedIOException
@@ -71,7 +77,7 @@ final class CommandWait {
   void failedAgain(MachineFailure next, boolean isProof) {
     provesDamage = isProof;
     failure = next;
-    showsShortage = next.showsShortage();
+    shortageAdvice = shortageAdvice(next);
     reason = next.describe() + advice(next, true);
   }
 
@@ -83,7 +89,7 @@ final class CommandWait {
     return executor == 0
         ? reason
         : describeDifference()
-            + (showsShortage ? SHORTAGE + " either" : ". Either")
+            + (shortageAdvice.isEmpty() ? ". Either" : shortageAdvice + " either")
             + " state may be the wrong one. Remove the cause; only if that node is right,"
             + " take its state with \"skywalker resolve-dispute "
             + failure.group()

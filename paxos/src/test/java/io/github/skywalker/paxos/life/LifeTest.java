@@ -22,6 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transcripts of the life of node 1 in a group of three. Rules H1 to H9. */
 final class LifeTest {
@@ -377,12 +379,18 @@ final class LifeTest {
     loadsReceivedState();
   }
 
-  @Test
-  void theAdviceNamesAShortageOfTheProcess() {
+  @ParameterizedTest
+  @CsvSource({
+    "Too many open files, open files",
+    "Cannot allocate memory, memory",
+    "Permission denied, permissions",
+    "Resource temporarily unavailable, threads or the lock of a file",
+    "No space left on device, disk space"
+  })
+  void theAdviceNamesAShortageOfTheProcess(String error, String resource) {
     start(Origin.TYPE);
     Exception shortage =
-        new IllegalStateException(
-            "cannot store the row", new IOException("000012.sst: Too many open files"));
+        new IllegalStateException("cannot store the row", new IOException("000012.sst: " + error));
     expect(
         new LifeEvent.StateUnavailable(
             new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
@@ -390,7 +398,7 @@ final class LifeTest {
         "KeepLog SetTimer AskReplicas");
 
     String reason = life.view().reason();
-    assertTrue(reason.contains("lacks open files, memory or permissions, correct only"), reason);
+    assertTrue(reason.contains("lacks " + resource + ", correct only"), reason);
   }
 
   @Test
