@@ -23,10 +23,22 @@ public final class FaultReport {
   public static void report(Logger log, Throwable fault) {
     MemoryAlarm.check(fault); // Comes first, because it releases memory.
     try {
-      log.error(
-          "A task of {} failed. The other tasks continue.",
-          Thread.currentThread().getName(),
-          fault);
+      write(log, fault);
+    } catch (OutOfMemoryError lack) {
+      reportPlainly(fault);
+    } catch (Throwable unprintable) {
+      reportCopy(log, fault);
+    }
+  }
+
+  private static void write(Logger log, Throwable fault) {
+    log.error(
+        "A task of {} failed. The other tasks continue.", Thread.currentThread().getName(), fault);
+  }
+
+  private static void reportCopy(Logger log, Throwable fault) {
+    try {
+      write(log, PrintableCopy.of(fault));
     } catch (Throwable again) {
       reportPlainly(fault);
     }

@@ -100,9 +100,10 @@ public final class LabelingLogger {
       return;
     }
     try {
-      print(level, text, thrown);
+      PrintableCopy.log(thrown, printable -> print(level, text, printable));
     } catch (RuntimeException | Error fault) {
-      // The logger calls getMessage, which may be user code. The caller must continue.
+      // The copy calls getCause and getStackTrace, which may be user code. The caller must
+      // continue.
       print(level, text + " " + ExceptionText.unprintable(thrown, fault), null);
     }
   }

@@ -3,8 +3,10 @@ package io.github.skywalker.util;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,15 @@ public final class LogLines implements AutoCloseable {
   /** Returns the texts of all lines. */
   public List<String> all() {
     return events.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  /** Returns the stack traces of the lines that have one, as they are printed. */
+  public List<String> stackTraces() {
+    return events.stream()
+        .map(ILoggingEvent::getThrowableProxy)
+        .filter(Objects::nonNull)
+        .map(ThrowableProxyUtil::asString)
+        .toList();
   }
 
   /** Returns the number of lines that contain all these parts. A line begins with its level. */
