@@ -1,18 +1,23 @@
 package io.github.skywalker.examples.benchmark.tenants;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.benchmark.system.CountingMachine;
 import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,11 +27,20 @@ import java.util.function.Consumer;
 /** Managed groups of the library, with default options. */
 public final class SkywalkerTenants implements TenantSystem {
   private static final String TYPE = "tenant";
+  private static final long PRINT_PAUSE_NANOS = 1_000_000_000;
 
-  private SkywalkerTenants() {}
+  private final PrintStream err;
+
+  /** The time at which each status was last printed. Guarded by itself. */
+  private final Map<Status, Long> printedAt = new EnumMap<>(Status.class);
+
+  /** Creates a system whose clients print their failed calls to a stream. */
+  SkywalkerTenants(PrintStream err) {
+    this.err = err;
+  }
 
   public static void main(String[] arguments) throws IOException {
-    TenantWorker.serve(new SkywalkerTenants(), arguments, System.out);
+    TenantWorker.serve(new SkywalkerTenants(System.err), arguments, System.out);
   }
 
   @Override
@@ -69,8 +83,13 @@ public final class SkywalkerTenants implements TenantSystem {
             .handle(
                 (id, failure) -> {
                   if (failure != null) {
-                    System.err.println(
-                        "Group " + group + " was not created: " + failure.getMessage());
+                    ControlResult refusal = ControlResult.ofFailure(failure);
+                    err.printf(
+                        Locale.ROOT,
+                        "The creation of group %d has failed with %s: %s%n",
+                        group,
+                        refusal.status(),
+                        refusal.detail());
                   }
                   return failure == null;
                 });
@@ -78,8 +97,32 @@ public final class SkywalkerTenants implements TenantSystem {
 
       @Override
       public void propose(int group, byte[] value, Consumer<Boolean> done) {
-        handle(group).propose(value, result -> done.accept(result.status() == Status.OK));
+        handle(group)
+            .propose(value, result -> done.accept(checkWrite(group, result, System.nanoTime())));
       }
     };
+  }
+
+  /**
+   * Returns whether a write was executed, and prints its status if not. Thousands of writes can
+   * fail together, so each status is printed at most once in a second. Thread: any.
+   */
+  boolean checkWrite(int group, ProposeResult result, long nowNanos) {
+    if (result.status() == Status.OK) {
+      return true;
+    }
+    synchronized (printedAt) {
+      Long last = printedAt.get(result.status());
+      if (last == null || nowNanos - last >= PRINT_PAUSE_NANOS) {
+        printedAt.put(result.status(), nowNanos);
+        err.printf(
+            Locale.ROOT,
+            "A write to group %d has failed with %s: %s%n",
+            group,
+            result.status(),
+            result.detail());
+      }
+    }
+    return false;
   }
 }
