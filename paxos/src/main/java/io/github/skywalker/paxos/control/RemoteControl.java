@@ -30,6 +30,7 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.ControlRemarks;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CheckStop;
 import io.github.skywalker.proto.ControlAnswer;
@@ -288,7 +289,10 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     long deadline = nodeClock.nanos() + TAKE_OVER_LEASES * lease.toNanos();
     return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS)
         .thenCompose(
-            told -> told.isOk() ? awaitLead(group, nodeId, deadline) : completedFuture(told));
+            told ->
+                told.isOk() && !told.detail().equals(ControlRemarks.LEADS_ALREADY)
+                    ? awaitLead(group, nodeId, deadline)
+                    : completedFuture(told));
   }
 
   /**
@@ -300,7 +304,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
         .thenCompose(
             own -> {
               if (own.isOk()) {
-                return completedFuture(own);
+                return completedFuture(withDetail(own, ""));
               } else if (nodeClock.nanos() - deadline >= 0) {
                 return completedFuture(
                     ControlResult.of(
@@ -315,6 +319,10 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                   .thenCompose(asked -> pause())
                   .thenCompose(nothing -> awaitLead(group, to, deadline));
             });
+  }
+
+  private static ControlResult withDetail(ControlResult result, String detail) {
+    return new ControlResult(result.status(), detail, result.membershipVersion(), result.master());
   }
 
   private CompletableFuture<Void> pause() {
@@ -332,6 +340,9 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
         .moveMaster(group, to)
         .thenComposeAsync(
             result -> {
+              if (result.isOk() && at == to) {
+                return completedFuture(withDetail(result, ControlRemarks.LEADS_ALREADY));
+              }
               int master = result.master().map(Member::nodeId).orElse(at);
               return result.status() == Status.NOT_MASTER && master != at && hops > 1
                   ? transferAt(master, group, to, hops - 1)

@@ -205,10 +205,7 @@ public final class Operations {
             .onFullNodes()
             .takes(GROUP, ID)
             .shows(
-                (request, rows) ->
-                    Views.ifOk(
-                        rows,
-                        "node " + request.text(ID) + " takes over group " + request.text(GROUP)))
+                (request, rows) -> Views.movedMaster(rows, request.text(ID), request.text(GROUP)))
             .complains(
                 (request, rows) ->
                     Views.refusals(rows, "Group " + request.text(GROUP) + " keeps its master")),

@@ -4,6 +4,7 @@ import static io.github.skywalker.paxos.operations.RowLabels.cell;
 
 import com.google.common.collect.ObjectArrays;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.runtime.ControlRemarks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -133,6 +134,13 @@ final class Views {
   /** Returns a line if all rows are OK. */
   static String ifOk(List<Row> rows, String line) {
     return rows.stream().allMatch(Operation::isOk) ? line + "\n" : "";
+  }
+
+  static String movedMaster(List<Row> rows, String node, String group) {
+    boolean hasLed =
+        rows.stream().anyMatch(row -> row.text("detail").equals(ControlRemarks.LEADS_ALREADY));
+    String outcome = hasLed ? " is already the master of group " : " takes over group ";
+    return ifOk(rows, "node " + node + outcome + group);
   }
 
   /** Returns a line for each row, with a prefix and the reason of the refusal. */

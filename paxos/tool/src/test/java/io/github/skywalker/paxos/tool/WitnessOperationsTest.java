@@ -96,7 +96,7 @@ class WitnessOperationsTest {
       assertFalse(rows.contains("\"node\":3"), rows);
     }
     expect(1, "checkpoint --node 3" + access, "node 3 is a witness");
-    await(0, "move-master 0 2" + access, "takes over");
+    await(0, "move-master 0 2" + access, "node 2 "); // It may lead already.
     await(1, "move-master 0 3" + access, "never leads");
 
     await(0, "can-stop 1" + access, "can be stopped");
