@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
@@ -38,7 +39,7 @@ public record ControlResult(
             : failure;
     return of(
         cause instanceof NodeException refusal ? refusal.status() : Status.UNAVAILABLE,
-        String.valueOf(cause.getMessage()));
+        Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getName()));
   }
 
   /** Whether the status is {@link Status#OK}. */

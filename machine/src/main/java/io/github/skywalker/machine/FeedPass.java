@@ -7,6 +7,7 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.machine.feed.ReceivedTable;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -117,7 +118,7 @@ final class FeedPass implements AutoCloseable {
       state.received().settle();
     } catch (IOException lost) {
       throw new ExecutionFailedException(
-          "the output of a message cannot be kept: " + lost.getMessage(), lost);
+          "the output of a message cannot be kept: " + ExceptionText.rawMessage(lost), lost);
     }
   }
 

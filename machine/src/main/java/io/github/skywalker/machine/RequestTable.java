@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.RequestRows.Row;
+import io.github.skywalker.util.ExceptionText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -225,7 +226,7 @@ final class RequestTable {
       try {
         write(new DataOutputStream(bytes));
       } catch (UncheckedIOException unreadable) {
-        throw new IOException(unreadable.getMessage(), unreadable.getCause());
+        throw new IOException(ExceptionText.rawMessage(unreadable), unreadable.getCause());
       }
       return bytes.toByteArray();
     }

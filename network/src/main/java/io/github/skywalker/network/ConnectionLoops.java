@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -53,7 +54,8 @@ final class ConnectionLoops implements AutoCloseable {
       }
     } catch (RuntimeException e) { // Usually a lack of file descriptors.
       close();
-      throw Descriptors.explain("A connection loop", new IOException(e.getMessage(), e));
+      throw Descriptors.explain(
+          "A connection loop", new IOException(ExceptionText.rawMessage(e), e));
     }
   }
 

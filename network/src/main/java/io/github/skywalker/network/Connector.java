@@ -2,6 +2,7 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.util.ExceptionText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -90,6 +91,6 @@ final class Connector {
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */
   static String reason(Throwable failure) {
-    return SYSTEM_CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
+    return SYSTEM_CALL.matcher(ExceptionText.rawMessage(failure)).replaceFirst("");
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -102,7 +103,8 @@ public final class NettyAddress implements BoundAddress {
     if (bound.cause() != null) {
       IOException failure =
           new IOException(
-              "Cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
+              "Cannot listen on " + address + ": " + ExceptionText.rawMessage(bound.cause()),
+              bound.cause());
       throw Descriptors.explain(address, failure);
     }
     return bound.channel();

@@ -1,6 +1,7 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.OptionNames;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class OwnAddress {
           "This node cannot find the address from which it reaches "
               + first
               + ": "
-              + failed.getMessage()
+              + ExceptionText.rawMessage(failed)
               + ". Set "
               + OptionNames.of("ManagedOptions.address"),
           failed);

@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.api.TlsProvider;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -234,7 +235,7 @@ final class Tls implements AutoCloseable {
       reporter.once(
           "The TLS files have changed and cannot be used. Their previous contents stay in use."
               + " Reason: "
-              + invalid.getMessage());
+              + ExceptionText.rawMessage(invalid));
     }
   }
 
@@ -324,14 +325,17 @@ final class Tls implements AutoCloseable {
       if (cause instanceof CertificateException) {
         // The JDK first looks for a trusted authority; only that failure has a cause. Then it
         // checks the certificate itself, for example its extended key usage.
-        reason = cause.getCause() == null ? INVALID + cause.getMessage() : UNKNOWN_AUTHORITY;
+        reason =
+            cause.getCause() == null
+                ? INVALID + ExceptionText.rawMessage(cause)
+                : UNKNOWN_AUTHORITY;
       } else if (cause instanceof CertPathValidatorException invalid
           && (invalid.getReason() == BasicReason.ALGORITHM_CONSTRAINED
               || invalid.getReason() instanceof PKIXReason)) {
         // The authority is known, but may not have issued this certificate.
-        reason = INVALID + invalid.getMessage();
+        reason = INVALID + ExceptionText.rawMessage(invalid);
       } else if (cause instanceof SSLException && reason == null) {
-        reason = "the TLS handshake failed: " + cause.getMessage();
+        reason = "the TLS handshake failed: " + ExceptionText.rawMessage(cause);
       }
     }
     return reason;

@@ -1,16 +1,25 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +28,29 @@ import org.junit.jupiter.api.io.TempDir;
 @VirtualTime
 final class OperationTextsTest {
   @TempDir Path directory;
+
+  /** Its checkpoints fail with an exception that has no message. */
+  private static final class Unwritable implements StateMachine, StreamCheckpoint {
+    @Override
+    public Object execute(Execution execution) {
+      return null;
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      return out -> {
+        throw new EOFException();
+      };
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) {}
+  }
 
   private static String run(Node door, String operation, String... words) {
     Request request = new Request(Operations.named(operation), List.of(words), 0);
@@ -43,6 +75,20 @@ final class OperationTextsTest {
             "node " + next + " is already the master of group orders\n",
             run(door, "move-master", "orders", next));
       }
+    }
+  }
+
+  @Test
+  void aFailedCheckpointNamesTheClassOfAnExceptionWithoutAMessage() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
+      cluster.managedOptions =
+          managed -> managed.groupType("unwritable", group -> group.machine(new Unwritable()));
+      cluster.startFirst(1).catalog(0).createGroup("jobs", "unwritable", 1).join();
+      Layout.Group jobs = cluster.awaitSettled(0, all -> true).group("jobs").orElseThrow();
+      assertEquals(Status.OK, cluster.node(0).propose(jobs.id(), new byte[1]).join().status());
+
+      String text = run(cluster.node(0), "checkpoint", "jobs");
+      assertTrue(text.contains("it could not be written: java.io.EOFException"), text);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -214,7 +215,7 @@ final class HighWaterMark {
       log.warn(
           "The file log/mark cannot be written any more: {}. If the log loses its newest segment,"
               + " the next start may not notice it.",
-          e.getMessage());
+          ExceptionText.rawMessage(e));
     }
   }
 

@@ -4,6 +4,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Progress;
@@ -721,7 +722,7 @@ public final class Journal implements LogStore {
           "The log in "
               + directory
               + " accepts no more records since this error: "
-              + before.getMessage(),
+              + ExceptionText.rawMessage(before),
           before);
     }
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Directories;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -93,7 +94,7 @@ public final class LogTool {
       out.println("DAMAGED: " + e.getMessage());
       return DAMAGED;
     } catch (IOException e) {
-      err.println(name + ": " + e.getMessage());
+      err.println(name + ": " + ExceptionText.rawMessage(e));
       return FAILED;
     } catch (IllegalArgumentException e) {
       err.println(name + ": " + e.getMessage());

@@ -1,6 +1,7 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
@@ -385,7 +386,10 @@ public final class LogWriter implements AutoCloseable {
 
   private void fail(IOException why) {
     MemoryAlarm.check(why);
-    log.error("The log accepts no more records, because of an error: {}", why.getMessage(), why);
+    log.error(
+        "The log accepts no more records, because of an error: {}",
+        ExceptionText.rawMessage(why),
+        why);
     failure = why;
     writingSince = NOTHING;
     runCallback(() -> observer.failed(why));

@@ -3,6 +3,7 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.OpenFiles;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.NoDescriptorException;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -425,7 +426,10 @@ final class SegmentFiles {
           file.keepOpen();
         }
       } catch (IOException e) {
-        log.warn("Cannot create the next segment file in {}: {}", directory, e.getMessage());
+        log.warn(
+            "Cannot create the next segment file in {}: {}",
+            directory,
+            ExceptionText.rawMessage(e));
       } finally {
         donePreparing(file);
       }
@@ -467,7 +471,7 @@ final class SegmentFiles {
         }
       }
     } catch (IOException e) {
-      log.warn("Cannot delete the unused segment file {}: {}", file, e.getMessage());
+      log.warn("Cannot delete the unused segment file {}: {}", file, ExceptionText.rawMessage(e));
     }
   }
 

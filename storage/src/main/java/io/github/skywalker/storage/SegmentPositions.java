@@ -1,6 +1,7 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -256,7 +257,9 @@ final class SegmentPositions {
   private void fail(IOException e) {
     if (!failed) {
       failed = true;
-      log.warn("The log continues without its index, because of an error: {}", e.getMessage());
+      log.warn(
+          "The log continues without its index, because of an error: {}",
+          ExceptionText.rawMessage(e));
     }
   }
 }

@@ -68,10 +68,11 @@ public final class ExceptionText {
     }
   }
 
-  /** Returns the whole message of an exception, or its class if the message throws. */
+  /** Returns the whole message of an exception, or its class if it has none or it throws. */
   public static String rawMessage(Throwable thrown) {
     try {
-      return String.valueOf(thrown.getMessage());
+      String message = thrown.getMessage();
+      return message == null || message.isEmpty() ? thrown.getClass().getName() : message;
     } catch (RuntimeException | Error fault) {
       return unprintable(thrown, fault);
     }

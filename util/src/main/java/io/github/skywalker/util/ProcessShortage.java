@@ -12,10 +12,16 @@ public final class ProcessShortage {
       if (cause instanceof NoDescriptorException
           || cause instanceof AccessDeniedException
           || cause instanceof OutOfMemoryError
-          || ExceptionText.shortageIn(ExceptionText.rawMessage(cause)).isPresent()) {
+          || isNamedInMessage(cause)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean isNamedInMessage(Throwable cause) {
+    String message = ExceptionText.rawMessage(cause);
+    return !message.equals(cause.getClass().getName())
+        && ExceptionText.shortageIn(message).isPresent();
   }
 }

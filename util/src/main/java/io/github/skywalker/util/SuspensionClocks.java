@@ -55,7 +55,7 @@ public final class SuspensionClocks implements SuspensionDetector.Clocks {
             "{} cannot be read ({}). The time of day is used instead, to detect suspensions of this"
                 + " computer.",
             UPTIME,
-            unreadable.getMessage());
+            ExceptionText.rawMessage(unreadable));
       }
     }
     return timeOfDayNanos();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -94,5 +95,12 @@ final class ExceptionTextTest {
 
       assertFalse(ExceptionText.withoutMessages(text).contains("secret"), text);
     }
+  }
+
+  @Test
+  void theClassReplacesAMissingMessage() {
+    assertEquals("java.io.EOFException", ExceptionText.rawMessage(new EOFException()));
+    assertEquals("java.io.EOFException", ExceptionText.rawMessage(new EOFException("")));
+    assertEquals("too short", ExceptionText.rawMessage(new EOFException("too short")));
   }
 }

@@ -26,4 +26,13 @@ final class ProcessShortageTest {
     assertTrue(ProcessShortage.isCauseOf(new Unprintable(new IOException("Too many open files"))));
     assertFalse(ProcessShortage.isCauseOf(new Unprintable(new IOException("Input/output error"))));
   }
+
+  private static final class AccessDeniedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  @Test
+  void theNameOfAnApplicationsExceptionShowsNoShortage() {
+    assertFalse(ProcessShortage.isCauseOf(new AccessDeniedException()));
+  }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.coordination;
 
+import io.github.skywalker.api.ControlResult;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,7 +108,10 @@ public final class Candidacy implements AutoCloseable {
       if (session.claims.isStopped()) {
         stand();
       } else {
-        log.warn("This process cannot stand for {}: {}", queue.substring(1), reason.getMessage());
+        log.warn(
+            "This process cannot stand for {}: {}",
+            queue.substring(1),
+            ControlResult.ofFailure(reason).detail());
         session.environment.schedule(session.leaseNanos, Candidacy.this::stand);
       }
     }

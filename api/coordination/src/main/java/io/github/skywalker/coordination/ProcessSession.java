@@ -3,6 +3,7 @@ package io.github.skywalker.coordination;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
@@ -191,7 +192,7 @@ final class ProcessSession {
   }
 
   void failed(Throwable failure) {
-    String text = String.valueOf(failure.getMessage());
+    String text = ControlResult.ofFailure(failure).detail();
     if (failure instanceof FeedException end && end.reason() == FeedException.Reason.CLOSED) {
       close();
       stopRenewals(); // The node or client is closed.
@@ -338,7 +339,10 @@ final class ProcessSession {
             new Bytes().tag(Protocol.END_LEASE).number(owner.lease()).number(Protocol.ANY)),
         none -> closed.complete(null),
         failure -> {
-          log.info("The lease of {} ends by itself: {}", owner.process(), failure.getMessage());
+          log.info(
+              "The lease of {} ends by itself: {}",
+              owner.process(),
+              ControlResult.ofFailure(failure).detail());
           closed.complete(null);
         });
   }

@@ -8,6 +8,7 @@ import io.github.skywalker.proto.RequiredVersion;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -229,7 +230,8 @@ public final class SentTable {
   }
 
   private static UncheckedIOException unreadable(IOException failed) {
-    return new UncheckedIOException("A message cannot be read: " + failed.getMessage(), failed);
+    return new UncheckedIOException(
+        "A message cannot be read: " + ExceptionText.rawMessage(failed), failed);
   }
 
   /** Frees the commands that {@link #answer} has read ahead. */

@@ -12,6 +12,7 @@ import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -307,7 +308,7 @@ public final class Client implements AutoCloseable {
       } catch (ExecutionException failed) {
         client.close();
         throw new IOException(
-            Objects.requireNonNull(failed.getCause()).getMessage(), failed.getCause());
+            ExceptionText.rawMessage(Objects.requireNonNull(failed.getCause())), failed.getCause());
       } catch (InterruptedException interrupted) {
         client.close();
         Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ public final class HeldOutputs {
       return new ProposeResult(
           result.status(), result.instance(), held.read(), result.master(), result.detail());
     } catch (IOException lost) {
-      String why = "the output is lost: " + lost.getMessage();
+      String why = "the output is lost: " + ExceptionText.rawMessage(lost);
       return new ProposeResult(
           result.status(), result.instance(), null, result.master(), why, false);
     } finally {
@@ -39,7 +40,8 @@ public final class HeldOutputs {
     } catch (IOException lost) {
       answer.release();
       future.completeExceptionally(
-          new NodeException(Status.OVERLOADED, "The answer is lost: " + lost.getMessage()));
+          new NodeException(
+              Status.OVERLOADED, "The answer is lost: " + ExceptionText.rawMessage(lost)));
       return;
     }
     answer.release(); // First, since completing the future runs code of the application.

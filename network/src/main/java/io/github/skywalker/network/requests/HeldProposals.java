@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -138,7 +139,7 @@ final class HeldProposals {
     } else {
       // A dependent future wraps the failure.
       Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      trouble = String.valueOf(cause.getMessage());
+      trouble = ExceptionText.rawMessage(cause);
     }
     check();
   }

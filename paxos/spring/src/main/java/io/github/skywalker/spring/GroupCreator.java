@@ -1,5 +1,6 @@
 package io.github.skywalker.spring;
 
+import io.github.skywalker.api.ControlResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +70,7 @@ final class GroupCreator implements AutoCloseable {
   }
 
   private void failed(String name, Throwable failure) {
-    String reason = String.valueOf(failure.getMessage());
+    String reason = ControlResult.ofFailure(failure).detail();
     boolean isNew = !reason.equals(missing.put(name, reason));
     if (isClosed) {
       return;

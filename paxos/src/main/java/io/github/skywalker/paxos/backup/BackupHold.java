@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class BackupHold implements Closeable {
     } catch (IOException failed) {
       log.warn(
           "The messages between groups pause until the hold of the backup expires: {}",
-          failed.getMessage());
+          ExceptionText.rawMessage(failed));
     }
   }
 }

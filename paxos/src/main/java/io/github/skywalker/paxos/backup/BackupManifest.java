@@ -9,6 +9,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -166,7 +167,7 @@ public record BackupManifest(
     try {
       return parse(body.lines().skip(1).toList(), isManaged);
     } catch (IllegalArgumentException | DateTimeException | NullPointerException malformed) {
-      throw new DamagedException(file + " is malformed: " + malformed.getMessage());
+      throw new DamagedException(file + " is malformed: " + ExceptionText.rawMessage(malformed));
     }
   }
 

@@ -14,6 +14,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.PieceStream;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.SuspensionClocks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class GroupCopier {
           throw new IOException(
               (group == Catalog.GROUP && source.isManaged() ? "The catalog" : "Group " + group)
                   + " cannot be backed up: "
-                  + failed.getMessage(),
+                  + ExceptionText.rawMessage(failed),
               failed);
         }
       }
@@ -276,7 +277,7 @@ final class GroupCopier {
     private static final long serialVersionUID = 1L;
 
     UnreadableException(IOException cause) {
-      super(cause.getMessage(), cause);
+      super(ExceptionText.rawMessage(cause), cause);
     }
   }
 

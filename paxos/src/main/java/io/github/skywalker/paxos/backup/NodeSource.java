@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.backup;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class NodeSource implements BackupSource, CallClock.Owner {
       return future.get();
     } catch (ExecutionException failed) {
       Throwable why = failed.getCause() == null ? failed : failed.getCause();
-      throw new IOException(why.getMessage(), why);
+      throw new IOException(ExceptionText.rawMessage(why), why);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("The backup was interrupted");

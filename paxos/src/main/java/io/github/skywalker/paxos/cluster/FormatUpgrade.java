@@ -16,6 +16,7 @@ import io.github.skywalker.proto.UpgradeAnswer;
 import io.github.skywalker.proto.UpgradeStep;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -191,7 +192,8 @@ public final class FormatUpgrade {
         case NO_STEP, UNRECOGNIZED -> answer.setRefusal("this version does not know the step");
       }
     } catch (IOException failed) {
-      answer.setRefusal("its data directory cannot be written: " + failed.getMessage());
+      answer.setRefusal(
+          "its data directory cannot be written: " + ExceptionText.rawMessage(failed));
     }
     send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
   }
@@ -282,7 +284,7 @@ public final class FormatUpgrade {
       directory.limitMadeFor(allowed);
       return true;
     } catch (IOException failed) {
-      log.warn("The data directory cannot be written: {}", failed.getMessage());
+      log.warn("The data directory cannot be written: {}", ExceptionText.rawMessage(failed));
       return false;
     }
   }
@@ -522,7 +524,7 @@ public final class FormatUpgrade {
           case FINISH, NO_STEP, UNRECOGNIZED -> end(null);
         }
       } catch (IOException failed) {
-        end("the data directory cannot be written: " + failed.getMessage());
+        end("the data directory cannot be written: " + ExceptionText.rawMessage(failed));
       }
     }
 

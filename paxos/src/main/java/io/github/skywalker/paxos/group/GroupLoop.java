@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
@@ -462,7 +463,9 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   public void logFailed(IOException why) {
     post(
         new Event.Halt(
-            "the log failed: " + why.getMessage() + "; repair the cause, then restart the node"));
+            "the log failed: "
+                + ExceptionText.rawMessage(why)
+                + "; repair the cause, then restart the node"));
     removal.completeExceptionally(why); // The removal can no longer be written.
   }
 

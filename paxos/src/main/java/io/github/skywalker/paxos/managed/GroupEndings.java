@@ -16,6 +16,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -362,7 +363,7 @@ final class GroupEndings {
                   (seen, failure) -> {
                     String obstacle =
                         failure != null
-                            ? Throwables.getRootCause(failure).getMessage()
+                            ? ExceptionText.rawMessage(Throwables.getRootCause(failure))
                             : obstacle(seen);
                     if (obstacle == null) {
                       done.complete(null);

@@ -25,6 +25,7 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
@@ -414,8 +415,8 @@ final class Joining {
                             (card, failure) -> {
                               if (failure != null) {
                                 silent.add(address);
-                                obstacles.add(
-                                    address + ": " + Throwables.getRootCause(failure).getMessage());
+                                Throwable root = Throwables.getRootCause(failure);
+                                obstacles.add(address + ": " + ExceptionText.rawMessage(root));
                               } else if (isTooOld(card)) {
                                 older.add(address);
                                 obstacles.add(

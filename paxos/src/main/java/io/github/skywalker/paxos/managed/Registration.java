@@ -13,6 +13,7 @@ import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.TypeMachines;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -172,7 +173,7 @@ final class Registration {
         log.warn(
             "The free space of the data directory is unknown, so this node takes no further"
                 + " replicas: {}",
-            failed.getMessage());
+            ExceptionText.rawMessage(failed));
       }
       lacksSpace = true;
     }

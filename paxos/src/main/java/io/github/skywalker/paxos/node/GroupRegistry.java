@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -395,7 +396,10 @@ public final class GroupRegistry {
     NodeException why =
         new NodeException(
             Status.HALTED,
-            "The removal of group " + group + " could not be written: " + failed.getMessage());
+            "The removal of group "
+                + group
+                + " could not be written: "
+                + ExceptionText.rawMessage(failed));
     resources.loops().callbacks().execute(() -> done.completeExceptionally(why));
   }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.io.IOException;
@@ -341,7 +342,7 @@ public final class Loops implements AutoCloseable {
                       ? Objects.requireNonNullElse(failure.getCause(), failure)
                       : failure;
               NodeException why =
-                  new NodeException(Status.INVALID_NODE, String.valueOf(cause.getMessage()));
+                  new NodeException(Status.INVALID_NODE, ExceptionText.rawMessage(cause));
               why.initCause(cause);
               callbacks().execute(() -> answer.completeExceptionally(why));
             });

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -174,7 +175,7 @@ public final class NodeResources {
     writer.close(
         failed -> {
           if (failed != null) {
-            log.warn("The log could not be closed properly: {}", failed.getMessage());
+            log.warn("The log could not be closed properly: {}", ExceptionText.rawMessage(failed));
           }
           closed.complete(null);
         });
@@ -187,7 +188,8 @@ public final class NodeResources {
     try {
       storage.close();
     } catch (IOException failed) {
-      log.warn("The data directory could not be closed properly: {}", failed.getMessage());
+      log.warn(
+          "The data directory could not be closed properly: {}", ExceptionText.rawMessage(failed));
     }
   }
 

@@ -13,6 +13,7 @@ import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Crew;
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadLoop;
@@ -67,7 +68,8 @@ public final class SystemWorld implements World {
     try {
       return new SocketLoop(name, Clock.SYSTEM, polling, guests::contains);
     } catch (RuntimeException e) { // Usually a lack of file descriptors.
-      throw Descriptors.explain("The network loop", new IOException(e.getMessage(), e));
+      throw Descriptors.explain(
+          "The network loop", new IOException(ExceptionText.rawMessage(e), e));
     }
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -198,7 +199,7 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
     } catch (IOException incomplete) {
       throw new DamagedException("The manifest is incomplete");
     } catch (IllegalArgumentException | ArithmeticException invalid) {
-      throw new DamagedException("The manifest is invalid: " + invalid.getMessage());
+      throw new DamagedException("The manifest is invalid: " + ExceptionText.rawMessage(invalid));
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.io.Closeable;
@@ -139,7 +140,7 @@ final class DirectoryLock implements Closeable {
       } catch (InterruptedException ignored) {
         // No code interrupts this thread on purpose, and the lock is still needed.
       } catch (IOException e) {
-        noteLost(e.getMessage());
+        noteLost(ExceptionText.rawMessage(e));
       } catch (OutOfMemoryError noMemory) {
         MemoryAlarm.check(noMemory); // The alarm closes the node, which needs the lock until then.
       }

@@ -3,6 +3,7 @@ package io.github.skywalker.storage.disk;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
 import io.github.skywalker.util.ProcessShortage;
@@ -130,7 +131,7 @@ final class OpenFile implements Disk.DiskFile {
                 + " cannot be read at offset "
                 + position
                 + ": "
-                + why.getMessage()
+                + ExceptionText.rawMessage(why)
                 + ". Nothing was changed. Stop the node and check the disk.");
     damaged.initCause(why);
     return damaged;

@@ -1,6 +1,7 @@
 package io.github.skywalker.storage.disk;
 
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.util.Arrays;
@@ -257,7 +258,7 @@ public final class SpillStore {
 
     Lost(int length, IOException refusal, Runnable onRelease) {
       super(length, onRelease);
-      this.why = String.valueOf(refusal.getMessage());
+      this.why = ExceptionText.rawMessage(refusal);
     }
 
     IOException failure() {

@@ -2,6 +2,7 @@ package io.github.skywalker.storage.index;
 
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -118,7 +119,7 @@ public final class LevelDbIndex implements SegmentIndex {
       log.warn(
           "The index in {} cannot be read. Creating a new one. The error was: {}",
           directory,
-          e.getMessage());
+          ExceptionText.rawMessage(e));
       deleteAll(directory);
       return openDatabase(directory);
     }
@@ -126,7 +127,7 @@ public final class LevelDbIndex implements SegmentIndex {
 
   private static void throwIfOutOfDescriptors(Path directory, Throwable e) throws IOException {
     if (e instanceof Exception cause && Descriptors.isExhaustion(cause)) {
-      throw Descriptors.explain(directory, new IOException(e.getMessage(), e));
+      throw Descriptors.explain(directory, new IOException(ExceptionText.rawMessage(e), e));
     }
   }
 
@@ -387,7 +388,8 @@ public final class LevelDbIndex implements SegmentIndex {
    */
   private IOException failure(Throwable e) {
     failed = true;
-    return new IOException("The index in " + directory + " failed: " + e.getMessage(), e);
+    return new IOException(
+        "The index in " + directory + " failed: " + ExceptionText.rawMessage(e), e);
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {

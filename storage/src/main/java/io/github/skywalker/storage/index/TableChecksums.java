@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.index;
 
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ final class TableChecksums {
         try {
           verify(Slices.wrappedBuffer(Files.readAllBytes(table)));
         } catch (RuntimeException e) {
-          throw new IOException(table + " is damaged: " + e.getMessage(), e);
+          throw new IOException(table + " is damaged: " + ExceptionText.rawMessage(e), e);
         }
       }
     }

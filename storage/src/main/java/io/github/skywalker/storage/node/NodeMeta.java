@@ -2,6 +2,7 @@ package io.github.skywalker.storage.node;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.ExceptionText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -180,7 +181,8 @@ public record NodeMeta(
       }
       out.writeInt(Checksum.of(bytes.toByteArray(), bytes.size()));
     } catch (IOException e) {
-      throw new IllegalArgumentException("Cannot encode node.meta: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "Cannot encode node.meta: " + ExceptionText.rawMessage(e), e);
     }
     return bytes.toByteArray();
   }

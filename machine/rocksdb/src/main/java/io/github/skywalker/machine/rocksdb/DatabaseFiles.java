@@ -196,7 +196,8 @@ final class DatabaseFiles {
     } catch (IOException failure) {
       delete(directory);
       Files.move(sibling(".damaged"), directory);
-      throw new IOException(this + " cannot be created: " + failure.getMessage(), failure);
+      throw new IOException(
+          this + " cannot be created: " + RocksFailure.messageOf(failure), failure);
     }
     delete(sibling(".damaged"));
     Files.deleteIfExists(sibling(".rebuild"));

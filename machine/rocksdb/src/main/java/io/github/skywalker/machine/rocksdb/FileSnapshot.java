@@ -66,7 +66,7 @@ final class FileSnapshot implements Checkpoint.Snapshot {
     } catch (DamageException damage) {
       throw requireNonNull(database.fail(damage).getCause());
     } catch (CompletionException failed) {
-      throw new IOException(Throwables.getRootCause(failed).getMessage(), failed);
+      throw new IOException(RocksFailure.messageOf(Throwables.getRootCause(failed)), failed);
     }
   }
 

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -66,7 +67,8 @@ final class NativeLibrary {
               + " together with --add-modules ALL-MODULE-PATH.",
           missing);
     } catch (LinkageError | RuntimeException failure) {
-      String reason = String.valueOf(Throwables.getRootCause(failure).getMessage());
+      Throwable root = Throwables.getRootCause(failure);
+      String reason = Objects.requireNonNullElse(root.getMessage(), root.getClass().getName());
       throw new IOException(
           "The native library of RocksDB cannot be loaded: "
               + reason

@@ -431,7 +431,7 @@ public final class RocksDatabase implements AutoCloseable {
    * Damage also marks the database for a rebuild. Thread: any.
    */
   UncheckedIOException fail(IOException error) {
-    String problem = files + ": " + error.getMessage() + "; ";
+    String problem = files + ": " + RocksFailure.messageOf(error) + "; ";
     IOException failure;
     if (closed) { // A restore may have replaced it, so the failure says nothing about the replica.
       failure = new IOException(files + " is closed", error);

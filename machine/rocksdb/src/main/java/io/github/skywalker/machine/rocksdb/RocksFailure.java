@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -89,5 +90,10 @@ final class RocksFailure extends IOException {
   /** Returns the kind of any failure. */
   static Kind kindOf(IOException failure) {
     return failure instanceof RocksFailure refused ? refused.kind : Kind.OTHER;
+  }
+
+  /** Returns the message of any exception, or its class if it has none. */
+  static String messageOf(Throwable failure) {
+    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getName());
   }
 }

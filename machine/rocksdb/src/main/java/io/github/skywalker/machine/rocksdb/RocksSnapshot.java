@@ -76,7 +76,7 @@ public final class RocksSnapshot implements AutoCloseable {
     try {
       return moment.join();
     } catch (CompletionException failed) {
-      throw new IOException(Throwables.getRootCause(failed).getMessage(), failed);
+      throw new IOException(RocksFailure.messageOf(Throwables.getRootCause(failed)), failed);
     }
   }
 

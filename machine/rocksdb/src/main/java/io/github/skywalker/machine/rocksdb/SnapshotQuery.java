@@ -58,7 +58,7 @@ final class SnapshotQuery implements CapturedQuery, KeyValueReader {
             Status.UNAVAILABLE,
             database
                 + " was closed or replaced, or has failed, during the query"
-                + (cause == null ? "" : ": " + cause.getMessage()));
+                + (cause == null ? "" : ": " + RocksFailure.messageOf(cause)));
     lost.initCause(cause);
     return lost;
   }

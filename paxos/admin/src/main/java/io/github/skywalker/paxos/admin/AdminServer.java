@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.paxos.operations.Request;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -104,7 +105,7 @@ public final class AdminServer implements AutoCloseable {
             "Cannot listen for the admin page on "
                 + NetUtil.toSocketAddressString(options.address())
                 + ": "
-                + bound.cause().getMessage()
+                + Request.reason(bound.cause())
                 + ". Is another server running there? Choose another port.",
             bound.cause());
       }

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.operations.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,7 +61,7 @@ record Problem(Level level, String title, String reason, String advice) {
     return new Problem(
         Level.ERROR,
         name + " does not answer.",
-        capitalize(String.valueOf(why.getMessage())) + ".",
+        capitalize(Request.reason(why)) + ".",
         "Start the node again with its own data directory. The other nodes continue as long as a"
             + " majority of the members of each group is up.");
   }

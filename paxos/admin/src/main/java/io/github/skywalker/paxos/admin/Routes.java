@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.operations.LayoutRows;
 import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
+import io.github.skywalker.paxos.operations.Request;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -128,7 +129,7 @@ final class Routes {
   private static Response failed(Throwable failure) {
     Throwable cause = ClusterWatch.cause(failure);
     log.warn("A request to the admin page has failed.", cause);
-    return Response.text(INTERNAL_SERVER_ERROR, String.valueOf(cause.getMessage()));
+    return Response.text(INTERNAL_SERVER_ERROR, Request.reason(cause));
   }
 
   private static CompletableFuture<Response> done(Response response) {
@@ -238,8 +239,7 @@ final class Routes {
         .exceptionally(
             failure -> {
               Throwable cause = ClusterWatch.cause(failure);
-              return Response.json(
-                  Json.write(Map.of("refusal", String.valueOf(cause.getMessage()))));
+              return Response.json(Json.write(Map.of("refusal", Request.reason(cause))));
             });
   }
 

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -92,7 +93,7 @@ public final class LossSurvey {
                   log.info(
                       "Group {}: its messages cannot be read: {}",
                       row.getId(),
-                      failure.getMessage());
+                      ExceptionText.rawMessage(failure));
                   unchecked.add(row.getName());
                 }
                 return row;

@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.group.GroupVersions;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageAnswer;
 import io.github.skywalker.proto.MessageCall;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,8 @@ public record MessageReceiver(Group group) {
           .build();
     } catch (IOException unreadable) {
       throw new NodeException(
-          Status.UNAVAILABLE, "the output of a message cannot be read: " + unreadable.getMessage());
+          Status.UNAVAILABLE,
+          "the output of a message cannot be read: " + ExceptionText.rawMessage(unreadable));
     }
   }
 
@@ -103,7 +105,7 @@ public record MessageReceiver(Group group) {
       return MessageAnswer.newBuilder().setTables(messages.outline()).build();
     } catch (IOException unreadable) {
       throw new NodeException(
-          Status.UNAVAILABLE, "a message cannot be read: " + unreadable.getMessage());
+          Status.UNAVAILABLE, "a message cannot be read: " + ExceptionText.rawMessage(unreadable));
     }
   }
 }

@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
 import java.util.List;
 import java.util.OptionalInt;
@@ -141,7 +142,7 @@ final class CallRequests {
                         Status.CONFLICT,
                         failure instanceof Error
                             ? failure.toString()
-                            : String.valueOf(failure.getMessage())));
+                            : ExceptionText.rawMessage(failure)));
               }
               attempts.answered(request.attempt(), 1);
             });

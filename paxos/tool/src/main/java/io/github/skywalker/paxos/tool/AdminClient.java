@@ -168,7 +168,7 @@ final class AdminClient implements Transport {
       } catch (NoAnswerException unfit) {
         failures.add(address.getAuthority() + ": " + unfit.getMessage());
       } catch (IOException broken) {
-        String reason = address.getAuthority() + ": " + broken.getMessage();
+        String reason = address.getAuthority() + ": " + Request.reason(broken);
         if (isAction && !(broken instanceof SSLHandshakeException)) {
           throw new NoAnswerException(
               "The answer is missing (" + reason + "). The command may have taken effect.");

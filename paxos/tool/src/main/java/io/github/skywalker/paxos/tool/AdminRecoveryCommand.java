@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.tool;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.http.HttpResponse;
@@ -73,7 +74,7 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
     try {
       var unused = LostMessagesReport.print(access.client(), out);
     } catch (IOException failed) { // The recoveries have taken effect nevertheless.
-      out.println("The messages between groups were not compared: " + failed.getMessage());
+      out.println("The messages between groups were not compared: " + Request.reason(failed));
       out.println(LostMessagesReport.ADVICE);
       out.flush();
     }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import picocli.CommandLine;
@@ -22,7 +23,7 @@ public final class Failures {
               "Access to %s is denied. Give the user %s the permission, or name another path.%n",
               denied.getFile(), System.getProperty("user.name"));
     } else if (failure instanceof IllegalArgumentException || failure instanceof IOException) {
-      command.getErr().println(failure.getMessage());
+      command.getErr().println(Request.reason(failure));
     } else {
       throw failure;
     }

@@ -53,7 +53,7 @@ final class OperationCommand {
       result.put("missing", report.missing());
       return isSuccess ? 0 : 1;
     } catch (IOException | IllegalArgumentException failure) {
-      result.put("error", String.valueOf(failure.getMessage()));
+      result.put("error", Request.reason(failure));
       throw failure;
     } finally {
       if (json) {

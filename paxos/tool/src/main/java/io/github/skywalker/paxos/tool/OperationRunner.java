@@ -240,7 +240,7 @@ public final class OperationRunner {
               try {
                 err.print(first.show(transport.call(first)));
               } catch (IOException unavailable) { // The operation may be done already.
-                err.println(unavailable.getMessage());
+                err.println(Request.reason(unavailable));
               }
               err.flush();
             });
@@ -263,7 +263,8 @@ public final class OperationRunner {
       try {
         state = transport.reportOf(joining);
       } catch (IOException unreachable) {
-        err.println("The progress of node " + joining + " is unknown: " + unreachable.getMessage());
+        err.println(
+            "The progress of node " + joining + " is unknown: " + Request.reason(unreachable));
         return report;
       }
       if (NodeProgress.amount(state) <= before) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -129,7 +130,7 @@ public abstract class RecoverGroupCommand implements Callable<Integer> {
       id = recover(outage.group());
     } catch (IOException refused) {
       PrintWriter err = spec.commandLine().getErr();
-      err.println("Group \"" + outage.name() + "\": " + refused.getMessage());
+      err.println("Group \"" + outage.name() + "\": " + Request.reason(refused));
       err.flush();
       return false;
     }

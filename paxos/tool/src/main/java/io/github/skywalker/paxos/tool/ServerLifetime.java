@@ -8,6 +8,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -183,7 +184,7 @@ public final class ServerLifetime {
     try {
       System.in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException failure) {
-      System.err.println("Cannot read standard input: " + failure.getMessage());
+      System.err.println("Cannot read standard input: " + Request.reason(failure));
     }
     stopRequested.countDown();
   }
@@ -228,7 +229,7 @@ public final class ServerLifetime {
     try {
       server.close();
     } catch (Exception failure) {
-      System.err.println("Cannot close the server: " + failure.getMessage());
+      System.err.println("Cannot close the server: " + Request.reason(failure));
     }
   }
 }
