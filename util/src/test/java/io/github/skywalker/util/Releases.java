@@ -16,17 +16,17 @@ import java.util.zip.ZipInputStream;
 public final class Releases {
 
   /** The version of the last release. {@code .ci/released-build} names its commit. */
-  public static final String LAST_VERSION = "0.5.0";
+  public static final String LAST_VERSION = "0.6.0";
 
   /** The newest format that the last release knows. */
-  public static final int LAST_FORMAT = 5;
+  public static final int LAST_FORMAT = 6;
 
   /** The commit of version 0.3.0, the last one without versions of machines and without feeds. */
   public static final String COMMIT_OF_0_3_0 = "29fa508a";
 
   /** The newest format of each release. */
   private static final Map<String, Integer> FORMATS =
-      Map.of("0.1.0", 1, "0.2.0", 2, "0.3.0", 3, "0.4.0", 4, LAST_VERSION, LAST_FORMAT);
+      Map.of("0.1.0", 1, "0.2.0", 2, "0.3.0", 3, "0.4.0", 4, "0.5.0", 5, LAST_VERSION, LAST_FORMAT);
 
   private Releases() {}
 
@@ -37,9 +37,11 @@ public final class Releases {
     }
   }
 
-  /** Returns the newest format of the release that has written the archive VERSION.zip. */
+  /**
+   * Returns the newest format of the release that has written the archive VERSION[-VARIANT].zip.
+   */
   public static int formatOf(Path archive) {
-    String version = archive.getFileName().toString().replace(".zip", "");
+    String version = archive.getFileName().toString().replaceFirst("(-.*)?\\.zip$", "");
     return Objects.requireNonNull(FORMATS.get(version), "Add the format of " + version);
   }
 
