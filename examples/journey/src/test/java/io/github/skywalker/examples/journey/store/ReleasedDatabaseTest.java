@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -107,12 +108,17 @@ class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, false", "3, false", "3, true"})
-  void bothVersionsRunScriptsAndApplyLimitsEqually(int format, boolean isRaised) throws Exception {
+  @CsvSource({"2, false, false", "3, false, false", "3, true, false", "3, true, true"})
+  void bothVersionsRunScriptsAndApplyLimitsEqually(
+      int format, boolean isRaised, boolean hasMemoryNote) throws Exception {
     this.format = format;
     AnyVersion old = released("old", 0, 1);
     version = isRaised ? old.version() : 0;
     AnyVersion present = new AnyVersion.Adapter(present("present", 0, 1));
+    if (hasMemoryNote) { // The note, and not the library, leads to MachineVersion.V3.
+      byte[] note = Maintenance.note(ScriptMemory.LIMIT_NOTE, "80000000");
+      assertEquals(old.execute(note, time, version), present.execute(note, time, version));
+    }
     for (String line : CommandGenerator.lines("scripts.txt")) {
       String script = line.replace("<LF>", "\n");
       assertSameReply(old, present, false, "eval", script, "2", "k1", "k2", "10", "a\377\0b");
