@@ -6,22 +6,28 @@ import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes the input of {@link ReleasedManagedTest}: the data directories of a managed cluster, a
@@ -32,6 +38,10 @@ import java.util.stream.IntStream;
  * round is in the backup and in the checkpoints, and the second one only in the logs. Values come
  * from nodes and from a client, so the groups have sessions. At the end, the last node is drained
  * and the moves are paused.
+ *
+ * <p>From version 0.6.0 on, the last node is ephemeral, and the catalog has departures. That node
+ * leaves once between the rounds, which is in the checkpoint of the first node. The last entries of
+ * the log have the orderly stop of the third node.
  */
 final class ReleasedManagedWriter {
 
@@ -48,6 +58,14 @@ final class ReleasedManagedWriter {
 
   private static final List<String> ADDRESSES =
       IntStream.range(0, NODES).mapToObj(place -> "127.0.0.1:" + (27_231 + place)).toList();
+
+  private static final int LAST = NODES - 1;
+
+  /** {@code Builder.ephemeral}, if the release has it. A direct call would not compile with all. */
+  private static final Optional<Method> EPHEMERAL =
+      Stream.of(ManagedOptions.Builder.class.getMethods())
+          .filter(method -> method.getName().equals("ephemeral"))
+          .findAny();
 
   private final Path directory;
   private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -82,9 +100,15 @@ final class ReleasedManagedWriter {
     for (Node node : nodes.values()) {
       node.groups().forEach(group -> node.control().local().checkpoint(group).join());
     }
+    if (EPHEMERAL.isPresent()) {
+      stop(LAST);
+      nodes.get(0).control().local().checkpoint(Catalog.GROUP).join();
+      start(LAST);
+      awaitSettled();
+    }
 
     changeGroups(2);
-    Node drained = nodes.get(NODES - 1);
+    Node drained = nodes.get(LAST);
     catalog().drain(drained.self().nodeId()).join();
     await(() -> drained.groups().stream().allMatch(group -> group == Catalog.GROUP));
     awaitSettled();
@@ -93,6 +117,7 @@ final class ReleasedManagedWriter {
     write("at the end");
     Files.write(directory.resolve(PLACEMENT), ReleasedNodes.placement(catalog().layout()));
     Files.write(directory.resolve(CONTENT), ReleasedNodes.content(nodes.get(0)));
+    stop(2);
   }
 
   private void changeGroups(int round) throws IOException {
@@ -140,11 +165,31 @@ final class ReleasedManagedWriter {
   }
 
   private void start(int place) throws IOException {
-    nodes.put(
-        place,
-        PaxosNode.start(
-            ReleasedNodes.options(
-                ADDRESSES, place, data(directory, place), new ConcurrentHashMap<>())));
+    NodeOptions options =
+        ReleasedNodes.options(
+            ADDRESSES,
+            place,
+            data(directory, place),
+            new ConcurrentHashMap<>(),
+            managed -> setEphemeral(managed, place == LAST));
+    nodes.put(place, PaxosNode.start(options));
+  }
+
+  private static void setEphemeral(ManagedOptions.Builder managed, boolean isEphemeral) {
+    try {
+      if (EPHEMERAL.isPresent()) {
+        EPHEMERAL.get().invoke(managed, isEphemeral);
+      }
+    } catch (ReflectiveOperationException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /** Closes a node, and waits until the first node has noticed that and has a current catalog. */
+  private void stop(int place) {
+    nodes.remove(place).close();
+    await(() -> catalog().layout().nodes().stream().filter(Layout.Host::isUp).count() < NODES);
+    nodes.get(0).readBarrier(Catalog.GROUP, ReadConsistency.LINEARIZABLE).join();
   }
 
   private Catalog catalog() {

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -114,6 +115,16 @@ public final class ReleasedNodes {
    */
   static NodeOptions options(
       List<String> addresses, int place, Path data, Map<Integer, History> histories) {
+    return options(addresses, place, data, histories, managed -> {});
+  }
+
+  /** Returns the same options with a change. */
+  static NodeOptions options(
+      List<String> addresses,
+      int place,
+      Path data,
+      Map<Integer, History> histories,
+      Consumer<ManagedOptions.Builder> change) {
     GroupType type =
         group -> {
           History history = new History();
@@ -126,24 +137,28 @@ public final class ReleasedNodes {
               .checkpointInstances(200)
               .keptInstances(0);
         };
-    return options(addresses, place, data, TYPE, type);
+    return build(addresses, place, data, change.andThen(managed -> managed.groupType(TYPE, type)));
   }
 
   /** Returns the options of a node with another type of groups. */
   public static NodeOptions options(
       List<String> addresses, int place, Path data, String name, GroupType type) {
-    ManagedOptions managed =
+    return build(addresses, place, data, managed -> managed.groupType(name, type));
+  }
+
+  private static NodeOptions build(
+      List<String> addresses, int place, Path data, Consumer<ManagedOptions.Builder> change) {
+    ManagedOptions.Builder managed =
         ManagedOptions.builder()
             .address(addresses.get(place))
             .zone(zone(place))
             .join(addresses.stream().limit(3).toArray(String[]::new))
             .foundingDelay(Duration.ofMillis(300))
             .maxClients(8)
-            .maxClientValueBytes(32 << 10)
-            .groupType(name, type)
-            .build();
+            .maxClientValueBytes(32 << 10);
+    change.accept(managed);
     return NodeOptions.builder()
-        .managed(managed)
+        .managed(managed.build())
         .dataDirectory(data)
         .lease(Duration.ofSeconds(1))
         .heartbeatPeriod(Duration.ofMillis(50))

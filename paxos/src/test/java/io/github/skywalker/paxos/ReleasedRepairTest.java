@@ -7,7 +7,10 @@ import static io.github.skywalker.paxos.ReleasedRepairWriter.VALUES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
@@ -25,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that this build opens the incomplete repairs and the request ids of released versions.
- * {@link ReleasedRepairWriter} describes and writes the data.
+ * Tests that this build opens the incomplete repairs, the disputes and the request ids of released
+ * versions. {@link ReleasedRepairWriter} describes and writes the data.
  */
 @VirtualTime
 final class ReleasedRepairTest {
@@ -41,6 +44,14 @@ final class ReleasedRepairTest {
 
   static Stream<Path> releases() throws IOException {
     return Releases.archives("released-repair");
+  }
+
+  static Stream<Path> releasesWithDisputes() throws IOException {
+    return releases().filter(ReleasedRepairTest::hasDispute);
+  }
+
+  private static boolean hasDispute(Path release) {
+    return Releases.formatOf(release) >= 6;
   }
 
   @AfterEach
@@ -69,12 +80,43 @@ final class ReleasedRepairTest {
   void aReplicaWithADifferentStateOpensAndItsGroupServesAllValues(Path release) throws IOException {
     startIntactNodes(release);
     int group = cluster.catalog(0).findGroup(DIFFERENT).join();
-    assertEquals("DIFFERENT_STATE", Files.readString(mark(group)));
+    if (hasDispute(release)) {
+      assertFalse(Files.exists(mark(group)));
+    } else {
+      assertEquals("DIFFERENT_STATE", Files.readString(mark(group)));
+    }
 
     startFaultyNode(group);
 
     assertServes(0, DIFFERENT);
     assertEquals(values(DIFFERENT, VALUES + 1), read(1, DIFFERENT));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithDisputes")
+  void aDisputeKeepsItsDigestsAndEndsWithADecision(Path release) throws IOException {
+    startIntactNodes(release);
+    int group = cluster.catalog(0).findGroup(DIFFERENT).join();
+    Dispute dispute = cluster.node(0).control().dispute(group).join().orElseThrow();
+    startFaultyNode(group);
+
+    assertEquals(3, dispute.replicas().size());
+    assertEquals(
+        List.of(cluster.node(FAULTY).self().nodeId()),
+        dispute.replicas().stream()
+            .filter(Dispute.Replica::isInMinority)
+            .map(Dispute.Replica::nodeId)
+            .toList());
+    Wait.seconds(30)
+        .until(() -> cluster.node(FAULTY).report(group).state() == GroupReport.State.DISPUTED);
+
+    int right = cluster.node(0).self().nodeId();
+    assertEquals(Status.OK, cluster.node(0).control().resolveDispute(group, right).join().status());
+
+    Wait.seconds(30).until(() -> cluster.node(FAULTY).control().dispute(group).join().isEmpty());
+    Wait.seconds(30).until(() -> machines.get(group).values().equals(values(DIFFERENT, VALUES)));
+    cluster.stop(1);
+    assertServes(FAULTY, DIFFERENT);
   }
 
   @ParameterizedTest

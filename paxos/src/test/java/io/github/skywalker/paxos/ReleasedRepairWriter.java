@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Writes the input of {@link ReleasedRepairTest}: three managed nodes, of which the last one has
- * stopped in the middle of two repairs. {@code .ci/released-data} runs it with a released version.
+ * stopped in the middle of two repairs. From version 0.6.0 on, a different digest begins a dispute
+ * in place of the second repair. {@code .ci/released-data} runs it with a released version.
  *
  * <p>Each value has a request id. The first half of them is in the checkpoints, and the second half
  * only in the logs.
@@ -144,8 +146,14 @@ final class ReleasedRepairWriter {
 
     nodes[FAULTY].group(DIFFERENT).query(bytes(ReleasedNodes.COUNT)).join();
     write(DIFFERENT, VALUES / 2 + 1, VALUES);
-    await(() -> Files.exists(different.resolve("damaged")));
+    await(() -> Files.exists(different.resolve("damaged")) || allKnowADispute(different));
     Files.writeString(directory.resolve(TIME), Long.toString(millis));
+  }
+
+  private boolean allKnowADispute(Path group) {
+    return IntStream.range(0, nodes.length)
+        .mapToObj(place -> data(place).resolve("groups").resolve(group.getFileName()))
+        .allMatch(each -> Files.exists(each.resolve("different-states")));
   }
 
   /** Returns the directory of the group on the faulty node. */

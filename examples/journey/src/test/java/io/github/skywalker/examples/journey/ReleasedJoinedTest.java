@@ -61,6 +61,7 @@ class ReleasedJoinedTest {
     try (Server server = start(DATA);
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
+      ReleasedTypesTest.assertScriptsHadTheirMemory(client, release);
       ReleasedTypesTest.changeEveryType(client);
       changed = KeyDump.of(client);
       assertEquals(Releases.formatOf(release), server.node().formats().used());

@@ -80,6 +80,7 @@ class ReleasedTypesTest {
     try (Server server = start(DATA, "");
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
+      assertScriptsHadTheirMemory(client, release);
     }
   }
 
@@ -151,6 +152,14 @@ class ReleasedTypesTest {
             "value " + i + " and script " + round,
             call(client, "EVALSHA", hash, "1", "plain 1 " + i));
       }
+    }
+  }
+
+  /** In each round, the large script has added 70, and the write of the other one is undone. */
+  static void assertScriptsHadTheirMemory(RedisClient client, Path release) throws IOException {
+    String expected = Releases.formatOf(release) >= 6 ? "70" : "(nil)";
+    for (int round = 1; round <= 3; round++) {
+      assertEquals(expected, call(client, "GET", ReleasedTypesWriter.scriptKey(round)));
     }
   }
 

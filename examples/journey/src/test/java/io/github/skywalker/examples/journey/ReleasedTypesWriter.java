@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -26,6 +29,9 @@ import java.util.stream.IntStream;
  *   <li>The second round is in the log and in the databases.
  *   <li>The third round is only in the log, because the server is killed.
  * </ol>
+ *
+ * <p>From format 6 on, each round has scripts whose effects depend on the note with the memory of
+ * scripts.
  *
  * <p>If {@link #DATA} already holds a directory of version 0.1.0, its upgrade is finalized first.
  * That cluster has no hash slots.
@@ -70,6 +76,14 @@ final class ReleasedTypesWriter {
       if kind == 'hash' then return redis.call('HSET', KEYS[1], text, 1) end
       return redis.call('ZADD', KEYS[1], 1, text)
       """;
+
+  /** Needs more than the 64 MiB that a script has in a group without the note. */
+  private static final String LARGE_SCRIPT =
+      "local t = {} for i = 1, 70 do t[i] = ('x'):rep(1e6) end"
+          + " return redis.call('INCRBY', KEYS[1], #t)";
+
+  /** Reaches a limit after a write. Only a group with the note undoes that write. */
+  private static final String UNDONE_SCRIPT = "redis.call('INCR', KEYS[1]) return ('x'):rep(2^30)";
 
   private final RedisClient client;
   private final boolean hasSlots;
@@ -179,7 +193,7 @@ final class ReleasedTypesWriter {
     }
   }
 
-  private void write(int round) throws IOException {
+  private void write(int round) throws IOException, InterruptedException {
     // A hash tag keeps keys in one slot. Tag 1 is in the second group, the others in the first.
     String prefix = "{" + round + "}";
     createStrings(prefix);
@@ -195,10 +209,13 @@ final class ReleasedTypesWriter {
     if (hasSlots) {
       combine(prefix);
     }
-    if (hasFormat3()) {
+    if (newestFormat() >= 3) {
       changeStream(prefix + "stream", round);
       changeStream("{b}stream", round);
       call("CONFIG", "SET", "maxmemory-policy", POLICY);
+    }
+    if (newestFormat() >= 6) {
+      runScriptsAtTheLimits(scriptKey(round));
     }
     for (int i = 0; i < 30; i++) {
       call("SET", "plain " + round + " " + i, "value " + i);
@@ -207,9 +224,33 @@ final class ReleasedTypesWriter {
     call("SCRIPT", "LOAD", SCRIPT + round);
   }
 
-  /** Returns whether the release has streams and settings. */
-  private boolean hasFormat3() throws IOException {
-    return !KeyDump.call(client, "JOURNEY", "FORMATS").contains(" newest=2 ");
+  private int newestFormat() throws IOException {
+    String formats = KeyDump.call(client, "JOURNEY", "FORMATS");
+    Matcher newest = Pattern.compile(" newest=(\\d+)").matcher(formats);
+    if (!newest.find()) {
+      throw new IOException("JOURNEY FORMATS was answered with " + formats);
+    }
+    return Integer.parseInt(newest.group(1));
+  }
+
+  /** Returns the key of {@link #LARGE_SCRIPT} and {@link #UNDONE_SCRIPT} in a round. */
+  static String scriptKey(int round) {
+    return "{" + round + "}limits of scripts";
+  }
+
+  /** A new group gets its note after a moment. The large script fails until then. */
+  private void runScriptsAtTheLimits(String key) throws IOException, InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (KeyDump.send(client, "EVAL", LARGE_SCRIPT, "1", key) instanceof Answer.Failure failure) {
+      if (System.nanoTime() - end > 0) {
+        throw new IOException("The large script was answered with " + failure.text());
+      }
+      Thread.sleep(200);
+    }
+    String reply = KeyDump.text(KeyDump.send(client, "EVAL", UNDONE_SCRIPT, "1", key));
+    if (!reply.contains("The script had no effect")) {
+      throw new IOException("The script beyond the limit was answered with " + reply);
+    }
   }
 
   /** Adds entries and a consumer group, with acknowledged, pending, claimed and deleted entries. */
