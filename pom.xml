@@ -38,6 +38,7 @@
     <module>api/bom</module>
     <module>util</module>
     <module>proto</module>
+    <module>storage/disk</module>
     <module>storage</module>
     <module>network</module>
     <module>network/client</module>

@@ -25,6 +25,10 @@
       <artifactId>skywalker-util</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-disk</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.iq80.leveldb</groupId>
       <artifactId>leveldb</artifactId>
     </dependency>

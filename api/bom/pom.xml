@@ -52,6 +52,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-disk</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
         <artifactId>skywalker-storage</artifactId>
         <version>${project.version}</version>
       </dependency>

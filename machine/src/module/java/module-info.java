@@ -4,6 +4,7 @@ module io.github.skywalker.machine {
   requires io.github.skywalker.api;
   requires io.github.skywalker.proto;
   requires io.github.skywalker.storage;
+  requires io.github.skywalker.storage.disk;
   requires io.github.skywalker.util;
   requires org.slf4j;
   requires static org.jspecify;

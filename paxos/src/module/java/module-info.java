@@ -7,6 +7,7 @@ module io.github.skywalker.paxos {
   requires io.github.skywalker.network;
   requires io.github.skywalker.proto;
   requires io.github.skywalker.storage;
+  requires io.github.skywalker.storage.disk;
   requires io.github.skywalker.util;
   requires org.slf4j;
   requires static org.jspecify;

@@ -1,9 +1,9 @@
 /** The log, its index, checkpoints and the data directory. Internal. */
 module io.github.skywalker.storage {
+  requires io.github.skywalker.storage.disk;
   requires io.github.skywalker.util;
   requires org.slf4j;
   requires static com.google.errorprone.annotations;
-  requires static jdk.unsupported;
   requires static org.jspecify;
   // Only names of files. Gradle puts such jars on the class path; see LevelDbIndex.
   requires static leveldb;
@@ -15,11 +15,6 @@ module io.github.skywalker.storage {
   exports io.github.skywalker.storage.checkpoint to
       io.github.skywalker.machine,
       io.github.skywalker.paxos,
-      io.github.skywalker.testkit;
-  exports io.github.skywalker.storage.disk to
-      io.github.skywalker.machine,
-      io.github.skywalker.paxos,
-      io.github.skywalker.paxos.tool,
       io.github.skywalker.testkit;
   exports io.github.skywalker.storage.index to
       io.github.skywalker.paxos;

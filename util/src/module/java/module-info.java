@@ -9,5 +9,6 @@ module io.github.skywalker.util {
       io.github.skywalker.network,
       io.github.skywalker.paxos,
       io.github.skywalker.storage,
+      io.github.skywalker.storage.disk,
       io.github.skywalker.testkit;
 }

@@ -8,6 +8,7 @@ module io.github.skywalker.paxos.tool {
   requires ch.qos.logback.core;
   requires com.google.gson;
   requires io.github.skywalker.storage;
+  requires io.github.skywalker.storage.disk;
   requires java.net.http;
   requires org.slf4j;
   requires static org.jspecify;

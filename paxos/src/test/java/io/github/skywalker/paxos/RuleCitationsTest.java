@@ -103,6 +103,7 @@ class RuleCitationsTest {
             "api/coordination",
             "util",
             "storage",
+            "storage/disk",
             "machine",
             "network",
             "paxos",

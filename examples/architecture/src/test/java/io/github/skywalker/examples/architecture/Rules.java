@@ -62,23 +62,24 @@ final class Rules {
           entry("api.typed", "api" + PROTOBUF),
           entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
           entry(
-              "paxos.tool", "api storage paxos paxos.admin picocli com.google.gson ch.qos.logback"),
+              "paxos.tool", "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"),
           entry(
               "spring",
               "api api.metrics client coordination paxos paxos.admin org.springframework"
                   + " net.javacrumbs.shedlock"),
           entry("util", GUAVA),
           entry("proto", PROTOBUF),
-          entry("storage", "util" + LEVELDB),
+          entry("storage.disk", "util"),
+          entry("storage", "util storage.disk" + LEVELDB),
           entry("network", "api util proto" + PROTOBUF + NETTY),
           entry("coordination", "api"),
           entry("client", "api util proto network"),
-          entry("machine", "api util proto storage" + PROTOBUF),
+          entry("machine", "api util proto storage storage.disk" + PROTOBUF),
           entry("machine.rocksdb", "api api.typed paxos org.rocksdb" + GUAVA),
           entry(
               "paxos",
-              "api util proto storage network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
-          entry("testkit", "api coordination util proto storage network machine paxos" + PROTOBUF));
+              "api util proto storage storage.disk network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
+          entry("testkit", "api coordination util proto storage storage.disk network machine paxos" + PROTOBUF));
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";

@@ -47,13 +47,15 @@ final class MutantLoader extends URLClassLoader {
     super(urls, MutantLoader.class.getClassLoader());
     shared =
         LAYERS.stream()
-            .takeWhile(
-                module ->
-                    changed.stream()
-                        .noneMatch(
-                            file -> file.startsWith(Sources.root().resolve(module + "/src"))))
+            .takeWhile(module -> changed.stream().noneMatch(file -> belongsTo(file, module)))
             .map(module -> PROJECT_PACKAGE + module + ".")
             .toList();
+  }
+
+  /** Whether a source file is in the package of a module, or below it. */
+  private static boolean belongsTo(Path file, String module) {
+    String folder = "src/main/java/" + PROJECT_PACKAGE.replace('.', '/') + module + "/";
+    return file.toUri().getPath().contains(folder);
   }
 
   /** Compiles a mutant into a directory, and returns a loader for it. */

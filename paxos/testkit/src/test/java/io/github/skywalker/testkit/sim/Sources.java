@@ -21,6 +21,7 @@ final class Sources {
           "api/coordination",
           "util",
           "storage",
+          "storage/disk",
           "machine",
           "network",
           "paxos",
