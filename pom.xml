@@ -39,6 +39,7 @@
     <module>util</module>
     <module>proto</module>
     <module>storage/disk</module>
+    <module>util/simulation</module>
     <module>storage</module>
     <module>network</module>
     <module>network/client</module>

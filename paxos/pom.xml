@@ -121,6 +121,11 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-client</artifactId>
       <scope>test</scope>
     </dependency>
@@ -135,30 +140,6 @@
           <execution>
             <id>not-inlined</id>
             <phase>process-classes</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The test kit depends on this module, so the tests compile the two classes that they need. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/testkit/src/main/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/github/skywalker/client/*.java</include>
-                <include>io/github/skywalker/network/*.java</include>
-                <include>io/github/skywalker/paxos/**/*.java</include>
-                <include>io/github/skywalker/testkit/sim/world/Draws.java</include>
-                <include>io/github/skywalker/testkit/sim/world/Scheduler.java</include>
-                <include>io/github/skywalker/testkit/sim/world/package-info.java</include>
-              </testIncludes>
-            </configuration>
           </execution>
         </executions>
       </plugin>

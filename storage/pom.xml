@@ -47,6 +47,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -61,27 +66,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The tests use the simulated disk of the test kit. A dependency on that module would be a cycle. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../paxos/testkit/src/main/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/github/skywalker/storage/**/*.java</include>
-                <include>io/github/skywalker/testkit/disk/*.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Tests of other modules use SmallMount and CrashDisk in the tests of this one. -->
+      <!-- Tests of other modules use SmallMount in the tests of this one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -57,6 +57,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
         <artifactId>skywalker-storage</artifactId>
         <version>${project.version}</version>
       </dependency>

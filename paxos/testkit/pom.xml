@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-simulation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-storage</artifactId>
     </dependency>
     <dependency>
@@ -78,7 +82,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- The simulator itself is no public interface. -->
-          <excludePackageNames>io.github.skywalker.testkit.sim.*:io.github.skywalker.testkit.disk</excludePackageNames>
+          <excludePackageNames>io.github.skywalker.testkit.sim.*</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

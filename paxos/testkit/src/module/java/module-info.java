@@ -7,6 +7,7 @@ module io.github.skywalker.testkit {
   requires io.github.skywalker.machine;
   requires io.github.skywalker.network;
   requires io.github.skywalker.proto;
+  requires io.github.skywalker.simulation;
   requires io.github.skywalker.storage;
   requires io.github.skywalker.storage.disk;
   requires io.github.skywalker.util;

@@ -9,6 +9,7 @@ module io.github.skywalker.storage.disk {
       io.github.skywalker.machine,
       io.github.skywalker.paxos,
       io.github.skywalker.paxos.tool,
+      io.github.skywalker.simulation,
       io.github.skywalker.storage,
       io.github.skywalker.testkit;
 }

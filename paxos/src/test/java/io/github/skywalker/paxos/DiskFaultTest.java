@@ -20,7 +20,7 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.virtual.VirtualTime;
-import io.github.skywalker.testkit.disk.CrashDisk.Operation;
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.controllers.disk.LogWatch;
-import io.github.skywalker.testkit.disk.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;

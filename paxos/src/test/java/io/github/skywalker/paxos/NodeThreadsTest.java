@@ -13,7 +13,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.testkit.disk.CrashDisk.Operation;
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -102,6 +102,7 @@ class RuleCitationsTest {
             "api",
             "api/coordination",
             "util",
+            "util/simulation",
             "storage",
             "storage/disk",
             "machine",

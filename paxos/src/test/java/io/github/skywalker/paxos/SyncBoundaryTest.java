@@ -14,7 +14,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.testkit.disk.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static io.github.skywalker.storage.JournalFixture.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
-import io.github.skywalker.testkit.disk.CrashDisk.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

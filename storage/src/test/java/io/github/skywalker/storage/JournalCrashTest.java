@@ -3,8 +3,8 @@ package io.github.skywalker.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.index.MemoryIndex;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

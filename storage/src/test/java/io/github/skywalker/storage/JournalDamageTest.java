@@ -12,11 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.DiskCorruption;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.MemoryIndex;
-import io.github.skywalker.testkit.disk.CrashDisk;
-import io.github.skywalker.testkit.disk.DiskCorruption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

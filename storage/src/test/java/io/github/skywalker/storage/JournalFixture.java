@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.LogRecord.Kind;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -13,12 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.DiskCorruption;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
-import io.github.skywalker.testkit.disk.CrashDisk;
-import io.github.skywalker.testkit.disk.DiskCorruption;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.ByteBuffer;

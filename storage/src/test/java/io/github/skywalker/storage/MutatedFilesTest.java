@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.storage.node.NodeMeta;
 import io.github.skywalker.storage.node.PeerRecord;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import io.github.skywalker.util.Mutator;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.simulation.DiskCorruption;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
-import io.github.skywalker.testkit.disk.DiskCorruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.github.skywalker.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.OpenFiles;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.TestCluster;
-import io.github.skywalker.testkit.disk.CrashDisk.Operation;
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

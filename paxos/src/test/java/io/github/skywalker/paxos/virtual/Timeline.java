@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.virtual;
 
-import io.github.skywalker.testkit.sim.world.Draws;
-import io.github.skywalker.testkit.sim.world.Scheduler;
+import io.github.skywalker.simulation.Draws;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;

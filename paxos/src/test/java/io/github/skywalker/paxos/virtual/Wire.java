@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.virtual;
 
-import io.github.skywalker.testkit.sim.world.Scheduler;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 

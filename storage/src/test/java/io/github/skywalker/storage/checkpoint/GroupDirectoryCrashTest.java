@@ -2,8 +2,8 @@ package io.github.skywalker.storage.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Throwables;
+import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.testkit.disk.CrashDisk;
 import io.github.skywalker.util.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;

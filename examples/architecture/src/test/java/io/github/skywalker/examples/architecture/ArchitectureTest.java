@@ -97,6 +97,7 @@ class ArchitectureTest {
           String home =
               module
                   .replace("paxos/testkit", "testkit")
+                  .replace("util/simulation", "simulation")
                   .replace("network/client", "client")
                   .replace("api/coordination", "coordination")
                   .replace("paxos/spring", "spring")

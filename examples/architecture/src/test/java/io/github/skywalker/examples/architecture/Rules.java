@@ -70,6 +70,7 @@ final class Rules {
           entry("util", GUAVA),
           entry("proto", PROTOBUF),
           entry("storage.disk", "util"),
+          entry("simulation", "storage.disk"),
           entry("storage", "util storage.disk" + LEVELDB),
           entry("network", "api util proto" + PROTOBUF + NETTY),
           entry("coordination", "api"),
@@ -79,7 +80,7 @@ final class Rules {
           entry(
               "paxos",
               "api util proto storage storage.disk network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
-          entry("testkit", "api coordination util proto storage storage.disk network machine paxos" + PROTOBUF));
+          entry("testkit", "api coordination util proto simulation storage storage.disk network machine paxos" + PROTOBUF));
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";

@@ -20,6 +20,7 @@ final class Sources {
           "api",
           "api/coordination",
           "util",
+          "util/simulation",
           "storage",
           "storage/disk",
           "machine",

@@ -1,9 +1,9 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.coordination.Hold;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.ApplicationProcess;
 import io.github.skywalker.testkit.sim.world.Fabric;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;

@@ -1,12 +1,12 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Status;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package io.github.skywalker.testkit.sim.checks;
 
-import io.github.skywalker.testkit.sim.world.Draws;
+import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.MachineDisk;
 import io.github.skywalker.testkit.sim.world.SimProcess;

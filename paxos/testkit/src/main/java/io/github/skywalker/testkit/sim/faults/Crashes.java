@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.faults;
 
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.ObservedReplica;
 import io.github.skywalker.testkit.sim.checks.Oracle;
@@ -7,7 +8,6 @@ import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;

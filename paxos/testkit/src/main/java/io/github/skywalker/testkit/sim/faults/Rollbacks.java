@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.faults;
 
-import io.github.skywalker.testkit.disk.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.ObservedReplica;
 import io.github.skywalker.testkit.sim.checks.Oracle;
@@ -9,7 +10,6 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
 import java.util.List;

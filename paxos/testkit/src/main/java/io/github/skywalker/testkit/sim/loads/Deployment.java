@@ -2,12 +2,12 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.simulation.Draws;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
 import io.github.skywalker.testkit.sim.faults.Crashes;
-import io.github.skywalker.testkit.sim.world.Draws;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Host;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.util.ArrayDeque;

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.world.Agenda;
@@ -9,7 +10,6 @@ import io.github.skywalker.testkit.sim.world.Exclusions;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import io.github.skywalker.testkit.disk.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.ListMachine;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ListMachine;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import static io.github.skywalker.testkit.sim.world.Scheduler.MILLIS;
-import static io.github.skywalker.testkit.sim.world.Scheduler.SECONDS;
+import static io.github.skywalker.simulation.Scheduler.MILLIS;
+import static io.github.skywalker.simulation.Scheduler.SECONDS;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;

@@ -1,9 +1,9 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Bounds;
 import io.github.skywalker.testkit.sim.world.Host;
-import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Draws;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;

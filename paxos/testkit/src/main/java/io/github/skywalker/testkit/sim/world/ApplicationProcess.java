@@ -5,6 +5,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.coordination.Environment;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.simulation.Scheduler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Scheduler;
 import org.jspecify.annotations.NullMarked;
 
 /**

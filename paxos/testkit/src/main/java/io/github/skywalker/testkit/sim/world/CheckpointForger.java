@@ -7,7 +7,7 @@ import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Piece;
 import io.github.skywalker.proto.PieceWanted;
-import io.github.skywalker.testkit.disk.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

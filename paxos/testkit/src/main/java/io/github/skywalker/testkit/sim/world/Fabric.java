@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.network.FrameStream;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.SuspensionDetector;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
-import io.github.skywalker.testkit.disk.CrashDisk;
-import io.github.skywalker.testkit.disk.CrashDisk.Operation;
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedSet;

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.world;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Draws;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Draws;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

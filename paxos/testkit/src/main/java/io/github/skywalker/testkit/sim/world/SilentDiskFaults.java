@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
-import io.github.skywalker.testkit.disk.CrashDisk;
-import io.github.skywalker.testkit.disk.DiskCorruption;
+import io.github.skywalker.simulation.CrashDisk;
+import io.github.skywalker.simulation.DiskCorruption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

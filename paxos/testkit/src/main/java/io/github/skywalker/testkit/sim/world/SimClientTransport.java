@@ -6,6 +6,7 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Hello;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

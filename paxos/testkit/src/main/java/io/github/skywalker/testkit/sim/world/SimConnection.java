@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.world;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.ArrayDeque;
 
 /**

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;

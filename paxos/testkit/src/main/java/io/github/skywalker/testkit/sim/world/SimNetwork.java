@@ -15,6 +15,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.simulation.Scheduler;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;

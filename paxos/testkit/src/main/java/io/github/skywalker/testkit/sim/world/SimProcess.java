@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;

@@ -1,9 +1,10 @@
 package io.github.skywalker.testkit.sim.world;
 
-import static io.github.skywalker.testkit.sim.world.Scheduler.MICROS;
-import static io.github.skywalker.testkit.sim.world.Scheduler.MILLIS;
-import static io.github.skywalker.testkit.sim.world.Scheduler.SECONDS;
+import static io.github.skywalker.simulation.Scheduler.MICROS;
+import static io.github.skywalker.simulation.Scheduler.MILLIS;
+import static io.github.skywalker.simulation.Scheduler.SECONDS;
 
+import io.github.skywalker.simulation.Draws;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;

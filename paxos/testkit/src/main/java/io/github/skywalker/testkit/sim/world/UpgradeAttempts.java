@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.storage.node.NodeDirectory;
 
 /**

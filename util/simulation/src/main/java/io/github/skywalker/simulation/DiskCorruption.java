@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.disk;
+package io.github.skywalker.simulation;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.disk;
+package io.github.skywalker.simulation;
 
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.sim.world;
+package io.github.skywalker.simulation;
 
 import java.util.SplittableRandom;
 

@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.disk;
+package io.github.skywalker.simulation;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

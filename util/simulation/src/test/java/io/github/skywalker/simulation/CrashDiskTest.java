@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.disk;
+package io.github.skywalker.simulation;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;

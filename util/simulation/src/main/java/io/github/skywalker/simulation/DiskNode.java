@@ -1,4 +1,4 @@
-package io.github.skywalker.testkit.disk;
+package io.github.skywalker.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
