@@ -17,8 +17,7 @@
   <description>Tests a cluster with the oldest supported versions of Netty and protobuf.</description>
 
   <properties>
-    <!-- The search for changes warns about a module without main classes. -->
-    <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+    <dependenciesToScan>io.github.skywalker:skywalker-versions</dependenciesToScan>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The version that Spring Boot 3.0 brings. -->
@@ -30,6 +29,13 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-paxos</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-versions</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
@@ -53,22 +59,31 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>${project.basedir}/../src/test/java</testSourceDirectory>
-    <testResources>
-      <testResource>
-        <directory>${project.basedir}/../src/test/resources</directory>
-      </testResource>
-    </testResources>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <includes>
+              <include>**/VersionsTest.java</include>
+            </includes>
+            <systemPropertyVariables>
+              <netty.version>${netty.version}</netty.version>
+              <protobuf.version>${protobuf.version}</protobuf.version>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>**/Arm64Test.java</exclude>
-            <exclude>**/ChrootTest.java</exclude>
-            <exclude>**/EnvironmentsTest.java</exclude>
-          </excludes>
+          <includes>
+            <include>**/VersionsTest.java</include>
+          </includes>
           <systemPropertyVariables>
             <netty.version>${netty.version}</netty.version>
             <protobuf.version>${protobuf.version}</protobuf.version>

@@ -17,6 +17,7 @@
   <description>Tests a cluster from a single jar in which all dependencies have other package names.</description>
 
   <properties>
+    <dependenciesToScan>io.github.skywalker:skywalker-versions</dependenciesToScan>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <main.class>io.github.skywalker.examples.versions.ClusterProgram</main.class>
@@ -28,6 +29,14 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-paxos</artifactId>
+    </dependency>
+    <!-- The relocated jar takes ClusterProgram from it. -->
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-versions</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
@@ -51,29 +60,39 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>${project.basedir}/../src/test/java</sourceDirectory>
-    <testSourceDirectory>${project.basedir}/../src/test/java</testSourceDirectory>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <includes>
+              <include>**/VersionsTest.java</include>
+            </includes>
+            <systemPropertyVariables>
+              <netty.version>${netty.version}</netty.version>
+              <protobuf.version>${protobuf.version}</protobuf.version>
+              <cluster.class.path>${relocated.jar}</cluster.class.path>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <includes>
-                <include>**/ClusterProgram.java</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <skip>${relocation.skip}</skip>
           <outputFile>${relocated.jar}</outputFile>
+          <filters combine.children="append">
+            <filter>
+              <artifact>io.github.skywalker:skywalker-versions</artifact>
+              <includes>
+                <include>**/ClusterProgram*.class</include>
+              </includes>
+            </filter>
+          </filters>
           <relocations>
             <relocation>
               <pattern>com.google</pattern>
@@ -113,11 +132,9 @@
           </execution>
         </executions>
         <configuration>
-          <excludes>
-            <exclude>**/Arm64Test.java</exclude>
-            <exclude>**/ChrootTest.java</exclude>
-            <exclude>**/EnvironmentsTest.java</exclude>
-          </excludes>
+          <includes>
+            <include>**/VersionsTest.java</include>
+          </includes>
           <systemPropertyVariables>
             <netty.version>${netty.version}</netty.version>
             <protobuf.version>${protobuf.version}</protobuf.version>
