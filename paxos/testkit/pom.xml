@@ -23,10 +23,6 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-coordination</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-util</artifactId>
     </dependency>
     <dependency>
@@ -64,6 +60,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-coordination</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -54,7 +54,7 @@
         <include>paxos/testkit/src/test/resources/mutants/*</include>
         <include>paxos/testkit/src/test/resources/*seeds.txt</include>
         <include>paxos/testkit/src/main/**/Scenario.java</include>
-        <include>paxos/testkit/src/main/**/scenarios/*.java</include>
+        <include>paxos/testkit/src/*/**/scenarios/*.java</include>
         <include>examples/benchmark/src/**/Limit.java</include>
         <include>examples/echo/src/main/**</include>
         <include>examples/journey/src/**/ReplicaReads.java</include>

@@ -3,7 +3,6 @@ module io.github.skywalker.testkit {
   requires transitive io.github.skywalker.api;
   requires transitive io.github.skywalker.paxos;
   requires com.google.protobuf;
-  requires io.github.skywalker.coordination;
   requires io.github.skywalker.machine;
   requires io.github.skywalker.network;
   requires io.github.skywalker.proto;

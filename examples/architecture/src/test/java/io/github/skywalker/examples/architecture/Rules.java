@@ -62,7 +62,8 @@ final class Rules {
           entry("api.typed", "api" + PROTOBUF),
           entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
           entry(
-              "paxos.tool", "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"),
+              "paxos.tool",
+              "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"),
           entry(
               "spring",
               "api api.metrics client coordination paxos paxos.admin org.springframework"
@@ -79,8 +80,14 @@ final class Rules {
           entry("machine.rocksdb", "api api.typed paxos org.rocksdb" + GUAVA),
           entry(
               "paxos",
-              "api util proto storage storage.disk network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
-          entry("testkit", "api coordination util proto simulation storage storage.disk network machine paxos" + PROTOBUF));
+              "api util proto storage storage.disk network machine"
+                  + LEVELDB
+                  + GUAVA
+                  + PROTOBUF
+                  + NETTY),
+          entry(
+              "testkit",
+              "api util proto simulation storage storage.disk network machine paxos" + PROTOBUF));
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";

@@ -2,7 +2,7 @@ package io.github.skywalker.testkit.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Seed;
 import io.github.skywalker.util.Jvm;
@@ -38,14 +38,14 @@ class DeterminismTest {
   void recordingTimelinesDoesNotChangeARun() {
     Seed seed = SAMPLE.get(0);
 
-    assertEquals(SimulatedRun.run(seed, false).hash(), SimulatedRun.run(seed, true).hash());
+    assertEquals(Scenarios.run(seed, false).hash(), Scenarios.run(seed, true).hash());
   }
 
   private static String hashes() {
     StringBuilder hashes = new StringBuilder();
     for (Seed seed : SAMPLE) {
       hashes.append(
-          String.format(Locale.ROOT, "%s %016x;", seed, SimulatedRun.run(seed, false).hash()));
+          String.format(Locale.ROOT, "%s %016x;", seed, Scenarios.run(seed, false).hash()));
     }
     return hashes.toString();
   }

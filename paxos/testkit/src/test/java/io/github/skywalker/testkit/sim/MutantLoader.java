@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.testkit.sim.scenarios.ClockJumpsRun;
-import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.File;
 import java.io.IOException;
@@ -161,18 +161,18 @@ final class MutantLoader extends URLClassLoader {
     }
   }
 
-  /** Calls {@link SimulatedRun#shrunk} in the classes of the mutant. */
+  /** Calls {@link Scenarios#shrunk} in the classes of the mutant. */
   List<?> shrunk(Seed seed) throws ReflectiveOperationException {
     return (List<?>)
-        loadClass(SimulatedRun.class.getName(), true)
+        loadClass(Scenarios.class.getName(), true)
             .getMethod("shrunk", String.class)
             .invoke(null, seed.toString());
   }
 
-  /** Calls {@link SimulatedRun#failureOf} in the classes of the mutant. */
+  /** Calls {@link Scenarios#failureOf} in the classes of the mutant. */
   String failureOf(Seed seed) throws ReflectiveOperationException {
     return (String)
-        loadClass(SimulatedRun.class.getName(), true)
+        loadClass(Scenarios.class.getName(), true)
             .getMethod("failureOf", String.class)
             .invoke(null, seed.toString());
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.scenarios.Shrinker;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Seed;
@@ -19,14 +20,14 @@ final class Report {
     if (!hasEnded || !Boolean.getBoolean("shrink")) {
       return text(seed, result, "");
     }
-    if (SimulatedRun.run(seed, false).failure() == null) {
+    if (Scenarios.run(seed, false).failure() == null) {
       return "\nseed " + seed + " failed, and does not when it is played again\n";
     }
     System.out.println("  shrinking the failed seed " + seed + "; this can take many minutes");
-    Shrinker.Shrunk shrunk = new Shrinker(seed).shrink();
+    Shrinker.Shrunk shrunk = Scenarios.shrinker(seed).shrink();
     StringBuilder remaining = new StringBuilder("  what is left of it when it is shrunk:\n");
     shrunk.lines().forEach(line -> remaining.append("    ").append(line).append('\n'));
-    remaining.append(SimulatedRun.run(seed, true, shrunk.reduction()).result().timelines());
+    remaining.append(Scenarios.run(seed, true, shrunk.reduction()).result().timelines());
     return text(seed, result, remaining.toString());
   }
 

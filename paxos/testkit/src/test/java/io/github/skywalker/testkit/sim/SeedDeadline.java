@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Seed;
 import java.time.Duration;
@@ -24,8 +25,7 @@ final class SeedDeadline {
 
   static final SeedDeadline OF_SIMULATOR =
       new SeedDeadline(
-          Duration.ofSeconds(Long.getLong("seedSeconds", 180)),
-          seed -> SimulatedRun.run(seed, false));
+          Duration.ofSeconds(Long.getLong("seedSeconds", 180)), seed -> Scenarios.run(seed, false));
 
   private final Duration limit;
   private final Function<Seed, SimulatedRun.Result> simulator;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.testkit.sim.scenarios.Shrinker;
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Seed;
 import java.nio.file.Path;
@@ -52,6 +52,6 @@ class ShrinkerTest {
 
   @Test
   void aSeedThatDoesNotFailIsRefused() {
-    assertThrows(IllegalArgumentException.class, () -> new Shrinker(Seed.parse("1")));
+    assertThrows(IllegalArgumentException.class, () -> Scenarios.shrinker(Seed.parse("1")));
   }
 }

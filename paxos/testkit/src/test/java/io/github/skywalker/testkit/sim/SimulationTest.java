@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.testkit.sim.scenarios.Pairs;
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Reduction;
@@ -99,7 +100,7 @@ class SimulationTest {
     TreeSet<String> narrowed = new TreeSet<>(scenario.bias().names());
     for (long number = 1; number <= 20 && !narrowed.isEmpty(); number++) {
       narrowed.removeAll(
-          SimulatedRun.run(new Seed(scenario, number), false, Reduction.NOTHING).draws());
+          Scenarios.run(new Seed(scenario, number), false, Reduction.NOTHING).draws());
     }
     assertEquals(Set.of(), narrowed);
   }

@@ -2,7 +2,7 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.testkit.sim.checks.Bookings;
+import io.github.skywalker.testkit.sim.checks.GroupNames;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.Crashes;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * The operator of a managed cluster. It creates, resizes and deletes groups, drains nodes, pauses
  * moves, and empties disks, with calls on any nodes.
  */
-public final class CatalogOperator implements Bookings.Names {
+public final class CatalogOperator implements GroupNames {
 
   private static final int MAX_REPLICAS = 5;
 

@@ -9,7 +9,6 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.GroupHistory;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
-import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.checks.Releases;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Feature;
@@ -67,11 +66,16 @@ public final class RoutedClients {
   /** The process of each query that waits. */
   private final List<SimProcess> asking = new ArrayList<>();
 
-  /** Gets each proposal too; null if the machines have no releases. */
-  private final ReleasedMachines releases;
+  private final ProposalListener listener;
 
   /** The names of the groups that the actions of the agenda have used, by id. */
   private final Map<Integer, String> names = new TreeMap<>();
+
+  /** Receives each proposal before it is sent, for further checks. */
+  @FunctionalInterface
+  public interface ProposalListener {
+    void proposed(int group, Sender sender, int requiredVersion, boolean throwsEverywhere);
+  }
 
   /** A process that has answered a proposal with the result that no group has its id. */
   private record Absence(Sender process, int group) {}
@@ -82,13 +86,13 @@ public final class RoutedClients {
   private GroupHistory recovered;
 
   public RoutedClients(Script script, Agenda agenda, HostedMachines hosted) {
-    this(script, agenda, hosted, null);
+    this(script, agenda, hosted, (group, sender, requiredVersion, throwsEverywhere) -> {});
   }
 
   public RoutedClients(
-      Script script, Agenda agenda, HostedMachines hosted, ReleasedMachines releases) {
+      Script script, Agenda agenda, HostedMachines hosted, ProposalListener listener) {
     this.hosted = hosted;
-    this.releases = releases;
+    this.listener = listener;
     this.lastCommands = agenda.draws().of("last commands");
     this.script = script;
     this.agenda = agenda;
@@ -193,10 +197,7 @@ public final class RoutedClients {
 
   /** Tells the checks of a new proposal, and returns its number. */
   int announce(int group, Sender sender, int requiredVersion, boolean throwsEverywhere) {
-    if (releases != null) {
-      var unused =
-          releases.reference(group).propose(sender, requiredVersion, process -> throwsEverywhere);
-    }
+    listener.proposed(group, sender, requiredVersion, throwsEverywhere);
     return history(group).proposed(sender);
   }
 

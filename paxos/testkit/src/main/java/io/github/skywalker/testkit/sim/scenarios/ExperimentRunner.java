@@ -81,20 +81,23 @@ public final class ExperimentRunner {
 
   /** Runs a seed. */
   public static Result run(long number, Experiment experiment) {
-    Seed seed = new Seed(experiment.isManaged() ? Scenario.RETURNS : Scenario.MACHINES, number);
-    SimulatedRun run = SimulatedRun.run(seed, experiment, Reduction.NOTHING);
+    SimulatedRun run = play(number, experiment, Reduction.NOTHING);
     if (run.result().failure() != null) {
       Shrinker shrinker =
-          new Shrinker(
-              run,
-              reduction -> SimulatedRun.run(seed, experiment, reduction),
-              MAX_EVENTS,
-              MAX_RUNS);
+          new Shrinker(run, reduction -> play(number, experiment, reduction), MAX_EVENTS, MAX_RUNS);
       var unused = shrinker.shrink();
       run = shrinker.smallest();
     }
     SimulatedRun.Result result = run.result();
     return new Result(describe(result.failure()), List.copyOf(run.events()), result.figures());
+  }
+
+  private static SimulatedRun play(long number, Experiment experiment, Reduction reduction) {
+    return experiment.isManaged()
+        ? SimulatedRun.play(
+            new Seed(Scenario.RETURNS, number), experiment, reduction, ManagedExperiment::scriptOn)
+        : SimulatedRun.play(
+            new Seed(Scenario.MACHINES, number), experiment, reduction, RandomRun::scriptOn);
   }
 
   private static @Nullable String describe(@Nullable String failure) {

@@ -3,7 +3,6 @@ package io.github.skywalker.testkit.sim.scenarios;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Reduction;
-import io.github.skywalker.testkit.sim.world.Seed;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -17,14 +16,6 @@ import java.util.function.Function;
  * depends only on the seed.
  */
 public final class Shrinker {
-
-  /**
-   * The limit of its work, in simulated events, so that the result does not depend on the speed of
-   * the machine.
-   */
-  private static final long MAX_EVENTS = 60_000_000;
-
-  private static final int MAX_RUNS = 1_500;
 
   /**
    * The reduced run.
@@ -43,15 +34,6 @@ public final class Shrinker {
   private Reduction reduction = Reduction.NOTHING;
   private long events;
   private int runCount;
-
-  /** Runs a seed, which must fail. */
-  public Shrinker(Seed seed) {
-    this(
-        SimulatedRun.run(seed, false, Reduction.NOTHING),
-        reduction -> SimulatedRun.run(seed, false, reduction),
-        MAX_EVENTS,
-        MAX_RUNS);
-  }
 
   /**
    * Takes over a failed run.

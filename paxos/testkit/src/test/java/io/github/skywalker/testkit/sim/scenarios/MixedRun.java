@@ -22,6 +22,7 @@ import io.github.skywalker.testkit.sim.world.HostDisk;
 import io.github.skywalker.testkit.sim.world.MachineDisk;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.Sender;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ final class MixedRun {
     this.faults = faults;
     this.managed = new ManagedHosts(script);
     this.releases = new ReleasedMachines(script, oracle);
-    this.clients = new RoutedClients(script, agenda, null, releases);
+    this.clients = new RoutedClients(script, agenda, null, this::proposed);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
     this.disputes = new DisputeOperator(script, agenda);
@@ -105,6 +106,11 @@ final class MixedRun {
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
     this.pairs = new Pairs(fabric.figures());
     this.storedStates = agenda.draws().of("stored states");
+  }
+
+  private void proposed(int group, Sender sender, int requiredVersion, boolean throwsEverywhere) {
+    var unused =
+        releases.reference(group).propose(sender, requiredVersion, process -> throwsEverywhere);
   }
 
   /** Completes the options of a process, whose groups get some limits. */

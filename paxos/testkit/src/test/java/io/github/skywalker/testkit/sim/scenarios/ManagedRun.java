@@ -2,17 +2,13 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.CountingMachine;
 import io.github.skywalker.testkit.sim.checks.Evenness;
-import io.github.skywalker.testkit.sim.checks.HostedMachines;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
-import io.github.skywalker.testkit.sim.loads.Deployment;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
@@ -82,9 +78,6 @@ final class ManagedRun {
   private final Convergence convergence;
   private final Oracle oracle;
 
-  /** The machines of a user; null in the tests of the protocol. */
-  private final HostedMachines hosted;
-
   /** Null in all other scenarios. */
   private final FeedsRun feeds;
 
@@ -94,9 +87,7 @@ final class ManagedRun {
   /** The host that cannot open groups; null if there is none. */
   private Host broken;
 
-  ManagedRun(
-      Script script, Agenda agenda, Oracle oracle, FaultInjector faults, HostedMachines hosted) {
-    this.hosted = hosted;
+  ManagedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
     this.script = script;
     this.swarm = script.swarm;
     this.fabric = script.fabric;
@@ -106,7 +97,7 @@ final class ManagedRun {
     this.faults = faults;
     this.oracle = oracle;
     this.managed = new ManagedHosts(script);
-    this.clients = new RoutedClients(script, agenda, hosted);
+    this.clients = new RoutedClients(script, agenda, null);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
     this.feeds =
@@ -117,35 +108,18 @@ final class ManagedRun {
 
   /** Returns the options of a process, whose groups get some limits. */
   ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
+    Host host = process.host();
     return managed.options(
-        process.host(),
-        new GroupType() {
-          @Override
-          public void configure(GroupOptions.Builder group) {
-            addMachines(process, limits.apply(unlessBroken(process.host(), group)));
-          }
-
-          @Override
-          public void removed(int group) {
-            if (hosted != null) {
-              hosted.removed(process, group);
-            }
-          }
-        });
+        host, group -> addMachine(host, limits.apply(unlessBroken(host, group))));
   }
 
-  private void addMachines(SimProcess process, GroupOptions.Builder group) {
-    HostedMachines.Recorders counters =
-        (id, durableUpTo) ->
-            new CountingMachine(
-                id, process.host(), clients.history(group.id(), id), durableUpTo, fabric.judge());
+  private void addMachine(Host host, GroupOptions.Builder group) {
     if (feeds != null) {
-      group.machine(feeds.machine(process.host(), group.id()));
-    } else if (hosted == null) {
-      group.machine(counters.create(swarm.machineId(0), 0));
+      group.machine(feeds.machine(host, group.id()));
     } else {
-      fabric.trace().event(process.host().id(), "opens group %d", group.id());
-      hosted.addTo(group, process, counters);
+      int id = swarm.machineId(0);
+      group.machine(
+          new CountingMachine(id, host, clients.history(group.id(), id), 0, fabric.judge()));
     }
   }
 
@@ -165,12 +139,8 @@ final class ManagedRun {
   }
 
   void play() {
-    if (hosted != null) {
-      playExperiment();
-    } else {
-      playWithFaults();
-      oracle.groups().forEach(convergence::checkWitnesses);
-    }
+    playWithFaults();
+    oracle.groups().forEach(convergence::checkWitnesses);
   }
 
   private void playWithFaults() {
@@ -209,31 +179,6 @@ final class ManagedRun {
           playLastTask();
         }
       }
-    }
-  }
-
-  /** The groups exist before the faults begin, and a last drain moves at least one of them. */
-  private void playExperiment() {
-    hosts.forEach(Host::start);
-    managed.watch();
-    operator.nameGroups();
-    if (!convergence.await(0)) {
-      return;
-    }
-    Deployment deployment = new Deployment(script, agenda.draws(), faults.crashes(), hosted);
-    deployment.begin();
-    operator.beginMoves();
-    clients.begin(operator);
-    faults.begin();
-    script.pass(swarm.runNanos);
-    agenda.stop();
-    if (!convergence.endFaults()) {
-      return;
-    }
-    script.await(deployment::missing);
-    if (convergence.await(0)) {
-      ChosenLog log = oracle.group(operator.groups().get(0).id).chosen();
-      convergence.await(log.members(log.version()).first());
     }
   }
 

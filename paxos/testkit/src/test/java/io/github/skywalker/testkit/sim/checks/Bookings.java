@@ -30,18 +30,9 @@ public final class Bookings {
   private static final String ONCE = "each message once and in order";
   private static final String TRUE_REPLIES = "each reply once, in order and true";
 
-  /** The groups as the operator knows them. */
-  public interface Names {
-    /** Returns the first id of a group; 0 until its creation is acknowledged. */
-    int idOf(String name);
-
-    /** Whether the deletion of a group was requested. */
-    boolean isDeleted(String name);
-  }
-
   final Judge judge;
   private final Figures figures;
-  private final Names names;
+  private final GroupNames names;
   private final Consumer<Booking> onReceipt;
   private final Map<Integer, List<Booking>> byGroup = new TreeMap<>();
 
@@ -56,14 +47,14 @@ public final class Bookings {
    *
    * @param onReceipt gets the first execution of each message
    */
-  public Bookings(Fabric fabric, Names names, Consumer<Booking> onReceipt) {
+  public Bookings(Fabric fabric, GroupNames names, Consumer<Booking> onReceipt) {
     this.onReceipt = onReceipt;
     this.judge = fabric.judge();
     this.figures = fabric.figures();
     this.names = names;
   }
 
-  public Names names() {
+  public GroupNames names() {
     return names;
   }
 
