@@ -19,10 +19,8 @@ module io.github.skywalker.network {
       io.github.skywalker.testkit;
   exports io.github.skywalker.network.feed to
       io.github.skywalker.client,
-      io.github.skywalker.paxos,
-      io.github.skywalker.testkit;
+      io.github.skywalker.paxos;
   exports io.github.skywalker.network.requests to
       io.github.skywalker.client,
-      io.github.skywalker.paxos,
-      io.github.skywalker.testkit;
+      io.github.skywalker.paxos;
 }

@@ -27,12 +27,8 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.machines to
       io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.managed.catalog to
-      io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.space to
       io.github.skywalker.machine.rocksdb;
-  exports io.github.skywalker.paxos.time to
-      io.github.skywalker.testkit;
 }
