@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests how a network connects again after a connection was lost. */
 @ExtendWith(NoLeaks.class)
+@Tag("extended")
 @Tag("real-time")
 class ReconnectTest {
 

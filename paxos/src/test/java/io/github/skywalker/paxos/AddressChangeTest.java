@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose addresses differ from those in the log. */
+@Tag("extended")
 @Tag("real-time")
 final class AddressChangeTest {
 

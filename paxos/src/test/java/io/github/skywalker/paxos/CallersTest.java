@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Application code that blocks, throws, or passes invalid arguments. */
+@Tag("extended")
 @Tag("real-time")
 final class CallersTest {
 

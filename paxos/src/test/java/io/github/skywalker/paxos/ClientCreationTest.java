@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that clients create. */
+@Tag("extended")
 @Tag("real-time")
 final class ClientCreationTest {
   @TempDir Path directory;

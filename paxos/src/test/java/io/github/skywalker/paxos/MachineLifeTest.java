@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle of machines, and groups beside a machine that blocks, on single nodes. */
+@Tag("extended")
 @Tag("real-time")
 class MachineLifeTest {
 

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests that a node closes in time although code of the application does not return. */
 @Timeout(120)
+@Tag("extended")
 @Tag("real-time")
 final class NodeCloseTest {
 

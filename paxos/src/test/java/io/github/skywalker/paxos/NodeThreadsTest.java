@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The behavior of a node with blocked threads, and its use of threads, ports and files. */
+@Tag("extended")
 @Tag("real-time")
 final class NodeThreadsTest {
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Functions of reads beside machines that run or block on their own threads. */
+@Tag("extended")
 @Tag("real-time")
 final class ReadFunctionThreadsTest {
 

@@ -9,11 +9,13 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica waits at a command that the others have executed, and its node stops. Rule K7. */
 @VirtualTime
+@Tag("extended")
 final class SilentWaiterTest {
   private static final String WARNING = "have waited at a command, and do not answer";
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node owns its address and its data directory before it writes anything. */
+@Tag("extended")
 @Tag("real-time")
 final class StartTest {
 
@@ -42,7 +43,6 @@ final class StartTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("extended")
   void aNodeWhoseAddressIsTakenLeavesItsDirectoryAsItWas() throws Exception {
     NodeOptions options = options(1, FreePorts.find());
     useOnce(options);
@@ -66,7 +66,6 @@ final class StartTest {
   }
 
   @Test
-  @Tag("extended")
   void aNodeWhoseDirectoryIsInUseLeavesItAsItWasAndFreesItsAddress() throws Exception {
     NodeOptions options = options(1, FreePorts.find());
     useOnce(options);
@@ -96,7 +95,6 @@ final class StartTest {
   /** The process has reached its limit of open files. */
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "the limit is read from /proc")
-  @Tag("extended")
   void withoutFileDescriptorsANodeContinuesAndAStartNamesTheLimit() throws Exception {
     int[] ports = {FreePorts.find(), FreePorts.find()};
     Process hungry = FileLimitProcess.start(directory, 300, ports, 40);

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends every kind of request with the certificate of another tenant. The switches have no default,
  * so this test does not compile until a new kind has a sample.
  */
+@Tag("extended")
 @Tag("real-time")
 final class TenantRequestsTest {
   private static final String CLUSTER = "skywalker";
@@ -320,7 +321,6 @@ final class TenantRequestsTest {
   }
 
   @Test
-  @Tag("extended")
   void theNameComesFromTheCertificateAndMustBeUnique() throws Exception {
     start(1, true);
     String common = TlsOptions.clientUri(CLUSTER);
@@ -336,7 +336,6 @@ final class TenantRequestsTest {
   }
 
   @Test
-  @Tag("extended")
   void aNodeWithoutAPolicyRefusesACertificateThatHasOnlyAName() throws Exception {
     start(1, false);
     String named = TlsOptions.clientUri(CLUSTER, "b");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages real files in every possible way and place. Checks the error message, the affected
  * groups, and that no file is overwritten. Each kind of record has a group of its own.
  */
+@Tag("extended")
 @Tag("real-time")
 class DamagedDirectoryTest {
 
@@ -126,7 +127,6 @@ class DamagedDirectoryTest {
   }
 
   @Test
-  @Tag("extended")
   void aFlippedBitInARecordAffectsOnlyItsGroup() throws IOException {
     Set<Integer> kinds = new TreeSet<>();
     for (BatchFormat.Header batch : RealNode.batches(first())) {

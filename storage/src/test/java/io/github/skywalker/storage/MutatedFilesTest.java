@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * Reads mutated files. Each input must be refused with a {@link DamagedException}, or be read as
  * valid content.
  */
+@Tag("extended")
 @Tag("real-time")
 class MutatedFilesTest {
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the journal and its index on real files. */
+@Tag("extended")
 @Tag("real-time")
 class RealDiskTest {
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests loops that share their threads. */
+@Tag("extended")
 @Tag("real-time")
 class CrewTest {
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Application code that interrupts its thread disturbs neither the node nor other application code.
  */
 @Timeout(120)
+@Tag("extended")
 @Tag("real-time")
 final class InterruptsTest {
 

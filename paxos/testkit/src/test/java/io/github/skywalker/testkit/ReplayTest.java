@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replays the backups and data directories of real nodes whose group waits at a command. */
 @ExtendWith(SilencedLogs.class)
+@Tag("extended")
 @Tag("real-time")
 class ReplayTest {
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lock of a data directory with a second process. */
+@Tag("extended")
 @Tag("real-time")
 class DirectoryLockTest {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Causes each event in real nodes, and finds it in the text that Prometheus reads. */
+@Tag("extended")
 @Tag("real-time")
 final class NodeMetricsTest {
 

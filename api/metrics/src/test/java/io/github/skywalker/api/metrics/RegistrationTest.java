@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The number and the life of the series in a registry. */
+@Tag("extended")
 @Tag("real-time")
 final class RegistrationTest {
 
@@ -49,7 +50,6 @@ final class RegistrationTest {
   }
 
   @Test
-  @Tag("extended")
   void tenThousandGroupsHaveAsManySeriesAsOne() throws Exception {
     try (TestNodes small = new TestNodes(directory.resolve("small"), 1).startAll()) {
       new NodeMetrics(small.node(1)).bindTo(registry);

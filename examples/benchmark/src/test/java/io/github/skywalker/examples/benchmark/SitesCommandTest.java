@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Performs a short run, which fails if replicas differ, or lack a proposal. */
+@Tag("extended")
 @Tag("real-time")
 final class SitesCommandTest {
   @TempDir private Path data;
@@ -35,7 +36,6 @@ final class SitesCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("extended")
   void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged) throws IOException {
     assertEquals(
         0,

@@ -25,6 +25,7 @@ import picocli.CommandLine;
 
 /** Performs a short run of each measurement. A run fails if the store lacks a value at its end. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 @Tag("real-time")
 final class StoreCommandTest {
   @TempDir private Path data;
@@ -54,7 +55,6 @@ final class StoreCommandTest {
   }
 
   @Test
-  @Tag("extended")
   void theFlushOfACheckpointCountsForRocksDb() throws IOException {
     assertEquals(
         0, execute("store checkpoints --small=4 --large=8 --changes=2 --rounds=1"), err::toString);
@@ -67,7 +67,6 @@ final class StoreCommandTest {
   }
 
   @Test
-  @Tag("extended")
   void overwritingReportsPausesAndRefusals() throws IOException {
     OverwriteBenchmark.run(new DataSet(100, 1000), DataSet.MB, data, out);
 

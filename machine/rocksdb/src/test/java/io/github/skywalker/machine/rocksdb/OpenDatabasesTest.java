@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses more databases than an engine has places. */
+@Tag("extended")
 @Tag("real-time")
 class OpenDatabasesTest {
   /** Two databases with up to three tables fit. */

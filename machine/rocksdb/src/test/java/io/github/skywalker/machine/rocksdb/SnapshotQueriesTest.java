@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queries that a machine answers from a snapshot. */
+@Tag("extended")
 @Tag("real-time")
 final class SnapshotQueriesTest {
   private static final Codecs<String, String, String> CODECS =

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to the server of a single node. */
+@Tag("extended")
 @Tag("real-time")
 final class AdminServerTest {
 
@@ -421,7 +422,6 @@ final class AdminServerTest {
   }
 
   @Test
-  @Tag("extended")
   void manyIdleConnectionsDoNotUseUpTheServer() throws Exception {
     Socket[] idle = new Socket[100];
     try {

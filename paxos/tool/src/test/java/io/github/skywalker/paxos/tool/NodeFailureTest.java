@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which states of a real node need a restart. */
+@Tag("extended")
 @Tag("real-time")
 class NodeFailureTest {
 

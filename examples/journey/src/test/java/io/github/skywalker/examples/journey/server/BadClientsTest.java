@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that wrong, huge and slow clients get an error or are closed, and that others go on. */
+@Tag("extended")
 @Tag("real-time")
 class BadClientsTest {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a server registers its subscribers and blocked moves in three groups. */
+@Tag("extended")
 @Tag("real-time")
 class ClientRegistryTest {
   /** A key of each group. */

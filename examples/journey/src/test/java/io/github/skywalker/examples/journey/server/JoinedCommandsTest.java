@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests commands in the default kind of cluster: three servers with {@code --join}. */
+@Tag("extended")
 @Tag("real-time")
 class JoinedCommandsTest {
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that replies and states do not depend on the cache, on local reads, or on restarts. */
+@Tag("extended")
 class DeterminismTest {
 
   private static final int COMMANDS = Integer.getInteger("commands", 3000);
@@ -44,7 +45,6 @@ class DeterminismTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "true, true"})
-  @Tag("extended")
   void replicasWithDifferentCachesAndHistoriesStayEqual(boolean usesFormat3, boolean isLarge)
       throws IOException {
     CommandGenerator generator = new CommandGenerator(7, isLarge);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Times are ignored, and zxids are compared by their order. {@code -Dseeds=N} runs more
  * requests.
  */
+@Tag("extended")
 @Tag("real-time")
 class DifferentialTest {
 
@@ -63,7 +64,6 @@ class DifferentialTest {
   }
 
   @Test
-  @Tag("extended")
   void generatedRequestsHaveEqualResultsEventsAndStats() throws Exception {
     Set<Object> missing =
         new HashSet<>(

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends bad input to a server, while another client writes and reads without a pause. */
+@Tag("extended")
 @Tag("real-time")
 class BadInputTest {
 
@@ -191,7 +192,6 @@ class BadInputTest {
   }
 
   @Test
-  @Tag("extended")
   void clientsThatNeverReadTheirEventsAreDisconnected() throws Exception {
     String path = "/" + "x".repeat(500_000);
     client.succeed(Call.create(path, null));

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that mutated commands, checkpoints and histories are either read correctly or refused. */
+@Tag("extended")
 @Tag("real-time")
 class MutatedInputsTest {
 
