@@ -143,6 +143,7 @@
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
     <maven-gpg-plugin.version>3.2.8</maven-gpg-plugin.version>
@@ -625,7 +626,7 @@
 
   <profiles>
     <!-- Checks the format, and adds the linter Error Prone and the nullness checker NullAway to the compiler. They check
-         only the sources that are compiled, so use it with "clean". .ci/run always does. -->
+         only the sources that are compiled, so use it with "clean". .ci/lint applies the same options to all modules at once. -->
     <profile>
       <id>lint</id>
       <properties>
