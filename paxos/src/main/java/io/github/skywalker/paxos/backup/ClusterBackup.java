@@ -162,9 +162,9 @@ public final class ClusterBackup {
    * Writes the backup, and waits until it is complete. Do not call this method in a state machine
    * or a callback.
    *
-   * @param directory an empty directory, or a new one. If the backup fails, its content is deleted.
-   *     It may also hold an earlier backup of the same cluster, which serves as the {@link #base},
-   *     and is replaced only by a complete backup.
+   * @param directory an empty directory, or a new one. If the backup fails, its content is deleted;
+   *     after a kill, the next backup does that. It may also hold an earlier backup of the same
+   *     cluster, which serves as the {@link #base}, and is replaced only by a complete backup.
    * @return the content of the backup, which is also in the directory, as {@link
    *     BackupManifest#FILE}
    * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
@@ -199,7 +199,7 @@ public final class ClusterBackup {
   }
 
   private BackupManifest writeNew(Path directory) throws IOException {
-    try (TargetDirectory target = TargetDirectory.open(directory)) {
+    try (TargetDirectory target = TargetDirectory.openForBackup(directory)) {
       CallClock clock = CallClock.of(source);
       byte[] id =
           ByteBuffer.allocate(ID_BYTES).putLong(clock.randomId()).putLong(clock.randomId()).array();

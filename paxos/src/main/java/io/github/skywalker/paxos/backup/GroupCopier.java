@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -246,6 +247,11 @@ final class GroupCopier {
   /** Returns the place of the values of a group, until they become a part of its copy. */
   Path temporaryLogOf(int group) {
     return target.path().resolve("log-" + group + DurableFiles.TEMPORARY_SUFFIX);
+  }
+
+  /** Whether a file in the target directory has the name of the copied log of a group. */
+  static boolean isLogFile(String name) {
+    return name.matches("log-\\d+" + Pattern.quote(DurableFiles.TEMPORARY_SUFFIX));
   }
 
   byte[] readManifest(int group, long instance) throws IOException {

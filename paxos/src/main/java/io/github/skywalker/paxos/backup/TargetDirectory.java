@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
@@ -19,6 +20,12 @@ final class TargetDirectory implements Closeable {
 
   /** Locked while the directory is filled, so that no node can use it. */
   private static final String LOCK = NodeDirectory.LOCK;
+
+  /**
+   * Proves that a backup has begun in the directory, and has never been complete. It is created
+   * first, and {@link DurableFiles#write} renames it to the manifest.
+   */
+  private static final String UNFINISHED = BackupManifest.FILE + DurableFiles.TEMPORARY_SUFFIX;
 
   private static final LabelingLogger log = new LabelingLogger(TargetDirectory.class);
 
@@ -41,13 +48,24 @@ final class TargetDirectory implements Closeable {
    *     process
    */
   static TargetDirectory open(Path given) throws IOException {
+    return open(given, false);
+  }
+
+  /** Like {@link #open(Path)}, but also deletes the remains of a backup that was killed. */
+  static TargetDirectory openForBackup(Path given) throws IOException {
+    return open(given, true);
+  }
+
+  private static TargetDirectory open(Path given, boolean isBackup) throws IOException {
     Path path = given.toAbsolutePath().normalize();
     Disk disk = new FileDisk();
-    requireEmpty(disk, path);
+    requireEmpty(disk, path, isBackup);
     boolean isNew = !disk.exists(path);
     try {
       DurableFiles.createDirectories(disk, path);
-      return new TargetDirectory(path, isNew, disk.lock(path.resolve(LOCK)));
+      TargetDirectory target = new TargetDirectory(path, isNew, disk.lock(path.resolve(LOCK)));
+      target.begin(isBackup);
+      return target;
     } catch (FileSystemException e) {
       String why =
           e.getReason() == null ? "access to " + e.getFile() + " is denied" : e.getReason();
@@ -55,7 +73,23 @@ final class TargetDirectory implements Closeable {
     }
   }
 
-  private static void requireEmpty(Disk disk, Path path) throws IOException {
+  /** Prepares the locked directory. Unlocks it after a failure. */
+  private void begin(boolean isBackup) throws IOException {
+    try {
+      requireEmpty(disk, path, isBackup); // Another process may have filled it before the lock.
+      if (isBackup) {
+        deleteContent(path);
+        disk.open(path.resolve(UNFINISHED)).close();
+        disk.syncDirectory(path);
+      }
+    } catch (IOException failed) {
+      try (lock) {
+        throw failed;
+      }
+    }
+  }
+
+  private static void requireEmpty(Disk disk, Path path, boolean isBackup) throws IOException {
     Disk.Kind kind = disk.kind(path);
     if (kind == Disk.Kind.NOTHING) {
       return;
@@ -63,9 +97,11 @@ final class TargetDirectory implements Closeable {
     if (!disk.exists(path) || !path.toFile().isDirectory()) {
       throw new IOException(path + " is not a directory. Name an empty or a new one.");
     }
+    boolean hasRemains = isBackup && disk.exists(path.resolve(UNFINISHED));
     List<String> found =
         disk.list(path).stream()
             .filter(name -> !name.equals("lost+found") && !name.equals(LOCK))
+            .filter(name -> !(hasRemains && isWrittenByBackup(name)))
             .toList();
     if (!found.isEmpty()) {
       throw new IOException(
@@ -74,6 +110,12 @@ final class TargetDirectory implements Closeable {
               + found.get(0)
               + ". Name an empty or a new directory.");
     }
+  }
+
+  private static boolean isWrittenByBackup(String name) {
+    return name.equals(UNFINISHED)
+        || GroupCheckpoints.relativeDirectory(0).startsWith(name)
+        || GroupCopier.isLogFile(name);
   }
 
   Disk disk() {
@@ -113,6 +155,9 @@ final class TargetDirectory implements Closeable {
     try {
       if (!complete) {
         deleteContent(path);
+        if (disk.exists(path.resolve(UNFINISHED))) {
+          disk.delete(path.resolve(UNFINISHED));
+        }
       }
       // Deletes the file while holding its lock, so that no lock of another process is deleted.
       disk.delete(path.resolve(LOCK));
@@ -138,6 +183,7 @@ final class TargetDirectory implements Closeable {
     }
   }
 
+  /** Keeps the lock and the mark {@link #UNFINISHED}, because this process may be killed, too. */
   private void deleteContent(Path directory) throws IOException {
     for (String name : disk.list(directory)) {
       Path each = directory.resolve(name);
@@ -146,7 +192,7 @@ final class TargetDirectory implements Closeable {
           deleteContent(each);
           disk.delete(each);
         }
-      } else if (!(name.equals(LOCK) && directory.equals(path))) {
+      } else if (!directory.equals(path) || !(name.equals(LOCK) || name.equals(UNFINISHED))) {
         disk.delete(each);
       }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
@@ -16,12 +17,14 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -225,6 +228,86 @@ final class BackupTest {
       assertEquals(manifest, BackupManifest.decode(Files.readAllBytes(file), file));
       assertEquals(new BackupProgress(2, 2, 0, 0), progress.get(progress.size() - 1));
       assertTrue(progress.contains(new BackupProgress(2, 0, first.bytes(), first.bytes())));
+    }
+  }
+
+  /**
+   * Returns copies of the directory of a first backup, as a kill would leave it at some moments.
+   */
+  private List<Path> killedBackups(TestCluster former) throws Exception {
+    propose(former, "saved", 1);
+    Path running = directory.resolve("running");
+    List<Path> copies = new ArrayList<>();
+    var unused =
+        ClusterBackup.of(former.node(1))
+            .onProgress(
+                progress -> copies.add(copy(running, directory.resolve("killed" + copies.size()))))
+            .writeTo(running);
+    return copies;
+  }
+
+  private static Path copy(Path from, Path to) {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path each : all.toList()) {
+        Files.copy(each, to.resolve(from.relativize(each)));
+      }
+      return to;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private static List<String> namesIn(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.map(each -> each.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @Test
+  void aBackupReplacesTheRemainsOfOneThatWasKilled() throws Exception {
+    try (TestCluster former = formerCluster(1)) {
+      for (Path killed : killedBackups(former)) {
+        BackupManifest manifest = ClusterBackup.of(former.node(1)).writeTo(killed);
+
+        assertEquals(manifest, BackupManifest.read(killed));
+        assertEquals(List.of(BackupManifest.FILE, "groups"), namesIn(killed));
+      }
+    }
+  }
+
+  @Test
+  void aBackupDeletesOnlyWhatAKilledBackupHasCertainlyLeft() throws Exception {
+    try (TestCluster former = formerCluster(1)) {
+      Path killed = Iterables.getLast(killedBackups(former));
+      Files.writeString(killed.resolve("notes"), "mine");
+      Path withoutManifest = directory.resolve("running");
+      Files.delete(withoutManifest.resolve(BackupManifest.FILE));
+
+      for (Path target : List.of(killed, withoutManifest)) {
+        List<String> before = namesIn(target);
+        IOException refused =
+            assertThrows(IOException.class, () -> ClusterBackup.of(former.node(1)).writeTo(target));
+        assertTrue(refused.getMessage().contains("is not empty"), refused.getMessage());
+        assertEquals(before, namesIn(target));
+      }
+    }
+  }
+
+  @Test
+  void aSecondBackupLeavesTheDirectoryOfARunningOneAlone() throws Exception {
+    try (TestCluster former = formerCluster(1)) {
+      propose(former, "saved", 1);
+      Path target = directory.resolve("running");
+      ClusterBackup second = ClusterBackup.of(former.node(1));
+      var unused =
+          ClusterBackup.of(former.node(1))
+              .onProgress(progress -> assertThrows(IOException.class, () -> second.writeTo(target)))
+              .writeTo(target);
+
+      try (Restore restore = Restore.fromBackup(target)) {
+        restore.createNode(
+            "new", List.of(new Member(1, "127.0.0.1", 7001)), 1, directory.resolve("restored"));
+      }
     }
   }
 
