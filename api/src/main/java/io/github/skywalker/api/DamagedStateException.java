@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by a machine that has proof that its own copy of the state is damaged, such as a wrong
- * checksum. The replica then replaces its state with that of another replica. The exception may
- * also be the cause of another one.
+ * checksum. The replica then replaces its state with that of another replica. If there is none, new
+ * machines begin as at a start: at once in a managed group, and otherwise after a restart. The
+ * exception may also be the cause of another one.
  *
  * <p>Do not throw it in doubt, or for a lack of memory, open files or permissions. After any other
  * exception, the replica keeps its state.

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +54,10 @@ final class UnreadableStateTest {
     RESTORE
   }
 
+  @TempDir Path directory;
+
   private ManagedCluster cluster;
+  private int placeOfVictim;
   private int group;
   private int commands;
   private int machinesOfVictim;
@@ -139,11 +141,11 @@ final class UnreadableStateTest {
     }
   }
 
-  @BeforeEach
-  void start(@TempDir Path directory) throws IOException {
-    cluster = new ManagedCluster(directory, 3);
-    for (int place = 0; place < 3; place++) {
-      boolean isVictim = place == 2;
+  private void start(int nodes) throws IOException {
+    cluster = new ManagedCluster(directory, nodes);
+    placeOfVictim = nodes - 1;
+    for (int place = 0; place < nodes; place++) {
+      boolean isVictim = place == placeOfVictim;
       cluster.managedOptions =
           managed ->
               managed.groupType(
@@ -151,9 +153,9 @@ final class UnreadableStateTest {
       cluster.start(place);
     }
     victim().ready().join();
-    cluster.awaitSettled(2, layout -> layout.nodes().size() == 3);
-    group = cluster.catalog(2).createGroup("g", "counter", 3).join();
-    cluster.awaitSettled(2, layout -> layout.group("g").isPresent());
+    cluster.awaitSettled(placeOfVictim, layout -> layout.nodes().size() == nodes);
+    group = cluster.catalog(placeOfVictim).createGroup("g", "counter", nodes).join();
+    cluster.awaitSettled(placeOfVictim, layout -> layout.group("g").isPresent());
     count();
     requireCount();
   }
@@ -164,7 +166,7 @@ final class UnreadableStateTest {
   }
 
   private Node victim() {
-    return cluster.node(2);
+    return cluster.node(placeOfVictim);
   }
 
   private void count() {
@@ -206,9 +208,9 @@ final class UnreadableStateTest {
       }
       case RESTORE -> {
         victim().control().local().checkpoint(group).join();
-        cluster.stop(2);
+        cluster.stop(placeOfVictim);
         machinesOfVictim = 0;
-        cluster.start(2);
+        cluster.start(placeOfVictim);
       }
     }
     Wait.seconds(30).until(() -> fault == null);
@@ -221,6 +223,7 @@ final class UnreadableStateTest {
   @ParameterizedTest
   @EnumSource
   void proofOfDamageStartsARepair(Call call) throws IOException {
+    start(3);
     provoke(call, new DamagedStateException("wrong checksum"));
 
     Wait.seconds(60).until(() -> machinesOfVictim == 2);
@@ -228,9 +231,24 @@ final class UnreadableStateTest {
     assertEquals(1, victim().statistics().repairs().begun().get(RepairCause.DAMAGED_FILE));
   }
 
+  /** A single replica computes no digests, and its failed command is a matter of Rule K2. */
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"EXECUTE", "CAPTURE_DIGEST", "DIGEST"})
+  void theOnlyReplicaStartsNewMachinesAfterProofOfDamage(Call call) throws IOException {
+    start(1);
+    provoke(call, new DamagedStateException("wrong checksum"));
+
+    Wait.seconds(60).until(() -> machinesOfVictim == 2);
+    requireCount();
+    Wait.seconds(10).until(victim()::health, health -> health.warnings().isEmpty());
+  }
+
   @ParameterizedTest
   @EnumSource
   void anUnavailableStateIsOpenedAgainWithoutARepair(Call call) throws IOException {
+    start(3);
     provoke(call, new UnavailableStateException("Too many open files", null));
 
     Wait.seconds(60).until(() -> machinesOfVictim == 2);
@@ -240,6 +258,7 @@ final class UnreadableStateTest {
 
   @Test
   void theLastCopyOfAStateIsKeptAlthoughItIsDamaged() throws IOException {
+    start(3);
     long instance = victim().control().local().checkpoint(group).join();
     cluster.stop(2);
     GroupCheckpoints kept = GroupCheckpoints.open(new FileDisk(), cluster.dataDirectory(2), group);
@@ -257,6 +276,7 @@ final class UnreadableStateTest {
   @ParameterizedTest
   @EnumSource(names = {"QUERY", "READ", "DIGEST", "WRITE"})
   void anotherExceptionFailsOnlyItsCall(Call call) throws IOException {
+    start(3);
     provoke(call, new IllegalArgumentException("a bug"));
 
     count();

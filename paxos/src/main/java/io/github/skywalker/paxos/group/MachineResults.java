@@ -4,15 +4,16 @@ import com.google.common.base.Throwables;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
+import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ final class MachineResults implements ApplyListener {
   private final GroupOptions options;
   private final ReplicaStatus status;
   private final Shortages shortages;
+  private final Predicate<Membership> canFetchState;
   private final Supplier<Applier> applier;
   private final Consumer<Event> core;
   private final LifeLoop life;
@@ -74,6 +77,7 @@ final class MachineResults implements ApplyListener {
     this.options = options;
     this.status = status;
     this.shortages = services.peers().shortages();
+    this.canFetchState = services::canFetchState;
     this.applier = applier;
     this.core = core;
     this.life = life;
@@ -192,15 +196,17 @@ final class MachineResults implements ApplyListener {
   @Override
   public void failed(long instance, String why, @Nullable Throwable fault) {
     noteFailure(instance, fault);
-    if (DamagedStateException.isCauseOf(fault)) {
+    if (DamagedStateException.isCauseOf(fault)
+        && applier.get().hasCheckpoints()
+        && canFetchState.test(status.view().membership())) {
       life.stepAtOnce(
           new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
       if (life.view().state() == GroupReport.State.REBUILDING) {
         return;
       }
     }
-    if (fault != null
-        && (UnavailableStateException.isCauseOf(fault) || ProcessShortage.isCauseOf(fault))) {
+    // Without a state to fetch, new machines begin as at a start. Rule H2.
+    if (fault != null && (Captures.concernsState(fault) || ProcessShortage.isCauseOf(fault))) {
       long reached = Math.min(instance, applier.get().reachedUpTo());
       int machine = options.machines().get(0).machineId();
       life.stepAtOnce(

@@ -272,7 +272,8 @@ final class RebuildSteps {
     if (first <= logBeginsAfter()) {
       throw new IOException(
           "this node has no usable checkpoint, and its log begins after instance "
-              + logBeginsAfter());
+              + logBeginsAfter()
+              + ". Unless another member has the state, restore a backup");
     }
 
     log.info("Group {}: the machines execute the instances {} to {}.", group, first, last);
