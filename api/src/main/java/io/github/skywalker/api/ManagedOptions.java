@@ -102,6 +102,8 @@ public final class ManagedOptions {
    *   <li>A name in {@link #join} is resolved again at each attempt, to all its addresses. Without
    *       {@link #address}, the node listens on the port of the first one, at the local address
    *       that reaches it.
+   *   <li>The node joins a cluster only if these addresses lead to most of its nodes, and to no
+   *       other cluster. Fewer nodes suffice after two minutes, and an IP address counts at once.
    *   <li>{@link Node#close} first moves the replicas away, for at most {@link #drainTimeout}. A
    *       group for which there is no other node shrinks, and grows again with the next node.
    *   <li>If the node is down for three leases, its replicas are created elsewhere.
@@ -126,7 +128,8 @@ public final class ManagedOptions {
 
   /**
    * The longest time in which a closing {@link #ephemeral} node moves its replicas away. It comes
-   * before the other steps of {@link Node#close}, and is no part of their timeout.
+   * before the other steps of {@link Node#close}, and is no part of their timeout. For up to a
+   * third of it, the node waits for nodes that are just joining.
    *
    * <p>Default: 15 s.
    */

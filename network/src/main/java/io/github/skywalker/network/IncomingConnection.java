@@ -123,6 +123,9 @@ final class IncomingConnection extends Connection {
       refused(flaw != null ? flaw : "this node lacks NodeOptions.managed");
       return;
     }
+    if (!hello.getClient()) {
+      visitors.visited(hello.getCard());
+    }
     Hello answer =
         Hello.newBuilder()
             .setCard(visitors.card())
@@ -140,7 +143,6 @@ final class IncomingConnection extends Connection {
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), answer))
           .addListener(ChannelFutureListener.CLOSE);
-      visitors.visited(hello.getCard());
     }
   }
 

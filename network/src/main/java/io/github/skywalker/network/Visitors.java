@@ -13,7 +13,7 @@ public interface Visitors {
   /** Returns the card of this node. */
   NodeCard card();
 
-  /** Called with the card of a node that has visited this one. */
+  /** Called with the card of a node that visits this one, before {@link #card} answers it. */
   void visited(NodeCard visitor);
 
   /** Whether the node accepts clients, besides visits. */

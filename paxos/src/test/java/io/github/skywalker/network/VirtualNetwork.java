@@ -160,9 +160,9 @@ final class VirtualNetwork implements Network {
         .wire()
         .carry(
             () -> {
+              there.handshake.visitors().visited(own);
               NodeCard theirs = there.handshake.visitors().card();
               wire().carry(() -> answer.complete(theirs));
-              there.handshake.visitors().visited(own);
             });
     return answer;
   }

@@ -42,6 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -115,6 +116,9 @@ public final class HookedWorld implements World {
 
   /** Returns whether the test takes a task of the loop with a name, in place of that loop. */
   volatile BiPredicate<String, Runnable> diverts = (loop, task) -> false;
+
+  /** Returns the addresses to which a host name leads now. */
+  volatile Function<Address, List<Address>> resolves = List::of;
 
   /** Timers with a longer delay than this never fire. */
   volatile long longestTimerNanos = Long.MAX_VALUE;
@@ -332,6 +336,11 @@ public final class HookedWorld implements World {
     @Override
     public Optional<Member> presentAddress(int node) {
       return network.presentAddress(node);
+    }
+
+    @Override
+    public CompletableFuture<List<Address>> resolve(Address name) {
+      return CompletableFuture.completedFuture(resolves.apply(name));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import com.google.common.hash.Hashing;
+import com.google.common.net.InetAddresses;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.Network;
@@ -75,6 +76,12 @@ final class JoinAddresses {
       found = new Found(addresses, digest, clock.nanos());
     }
     return addresses;
+  }
+
+  /** Whether the options name this very node, and not a set of nodes that changes. Rule J11. */
+  boolean isFixed(Address address) {
+    return !options.ephemeral()
+        || (options.join().contains(address) && InetAddresses.isInetAddress(address.host()));
   }
 
   /** Identifies the last addresses; 0 unless the node is ephemeral. */

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
- * join addresses at which no node of the cluster is connected, so that an empty node there joins
- * instead of founding another cluster. Rules J1 to J3, J7, J8, J10.
+ * join addresses at which no node of the cluster is connected, so that an empty node there founds
+ * no other cluster. Rules J1 to J3, J7, J8, J10 to J12.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -69,6 +69,9 @@ final class Joining {
   /** The time between the calls of an empty node without a founding delay. */
   private static final long EAGER_PERIOD_NANOS = 50_000_000;
 
+  /** After this time, a round chooses a cluster without the answers that are still missing. */
+  private static final long CHOICE_NANOS = 1_000_000_000;
+
   private static final long MAX_ROUND_NANOS = 2_000_000_000;
   private static final long REPORT_NANOS = 10_000_000_000L;
   private static final int MAX_CONTACTS = 8;
@@ -87,12 +90,17 @@ final class Joining {
 
   private static final LabelingLogger log = new LabelingLogger(Joining.class);
 
+  /** The call of a node that belongs to a cluster. */
+  private record Call(Address from, long nanos) {}
+
   private final NodeResources resources;
   private final JoinAddresses addresses;
   private final PlacedNode self;
   private final JoinedCluster cluster;
   private final Network network;
   private final ClusterView view;
+  private final Newcomers newcomers;
+  private final ClusterChoice choice = new ClusterChoice();
   private final RunLoop loop;
   private final Clock clock;
   private final Consumer<NodeCard> joined;
@@ -111,10 +119,11 @@ final class Joining {
   private volatile boolean isStopped;
   private long reportedAt;
 
-  /**
-   * Whether a card has named a cluster. It may not be stored yet, or storing it may have failed.
-   */
+  /** Whether the node has found its cluster. That may not be stored yet, or may have failed. */
   private volatile boolean knowsCluster;
+
+  /** The last call by which the node has not joined; null if there was none. */
+  private volatile @Nullable Call lastCall;
 
   /** A join address that has not answered in the last round, as an obstacle; null if all have. */
   private volatile @Nullable String unanswered = "it has not asked its join addresses yet";
@@ -134,6 +143,7 @@ final class Joining {
       JoinedCluster cluster,
       Network network,
       ClusterView view,
+      Newcomers newcomers,
       Consumer<NodeCard> joined) {
     ManagedOptions options = resources.options().managed().orElseThrow();
     this.resources = resources;
@@ -148,6 +158,7 @@ final class Joining {
     this.cluster = cluster;
     this.network = network;
     this.view = view;
+    this.newcomers = newcomers;
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
     this.joined = joined;
@@ -213,7 +224,7 @@ final class Joining {
     NodeCard stored = cluster.card();
     if (stored != null) {
       card.setClusterId(stored.getClusterId()).addAllFounders(stored.getFoundersList());
-      card.addAllNodes(contacts());
+      card.addAllNodes(contacts()).setObstacle(Strings.nullToEmpty(newcomers.obstacle()));
     } else {
       String objection = objection();
       String lacksOrder = whyOrderIsNeeded(addresses.count());
@@ -272,10 +283,15 @@ final class Joining {
    * J3.
    */
   private @Nullable String objection() {
+    Call call = lastCall;
     if (awaitsUpgrade()) {
       return "its upgrade to format " + LEAST_FORMAT + " is not finalized";
     } else if (knowsCluster) {
       return "it knows of an existing cluster";
+    } else if (call != null && clock.nanos() - call.nanos() < delayNanos) {
+      return "the node of an existing cluster at "
+          + call.from()
+          + " calls it. If that is its cluster, its join addresses must lead there";
     } else if (hasMetOlder) {
       return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
     } else if (!addresses.areSteady()) {
@@ -303,30 +319,46 @@ final class Joining {
     return isEmpty ? directory.creatorsFormat() : directory.finalizedFormat();
   }
 
-  /** Takes the card of a node that has called this one, or that this one has called. */
-  void met(NodeCard card) {
-    if (card.getOrdersFounding()) {
+  /** Takes the card of a node that has called this one, before the answer. Thread: any. */
+  void visitedBy(NodeCard visitor) {
+    if (visitor.getClusterId().isEmpty() && isValid(visitor)) {
+      newcomers.expect(visitor.getNode().getMember().getNode());
+    }
+    loop.execute(() -> calledBy(visitor));
+  }
+
+  private void calledBy(NodeCard caller) {
+    if (caller.getOrdersFounding() && caller.getJoinDigest() == addresses.digest()) {
       order.passed();
     }
-    if (!isValid(card) || card.getClusterId().isEmpty() || isStopped) {
+    if (!isValid(caller) || caller.getClusterId().isEmpty() || isStopped) {
       return;
     }
-    if (cluster.card() == null) {
-      join(card);
-    } else if (card.getClusterId().equals(cluster.id())) {
-      network.know(Members.read(card.getNode().getMember()), AddressSource.SEEDS);
-      if (lacksCatalog()) {
-        card.getNodesList().stream()
-            .filter(node -> !view.isUp(node.getNode()))
-            .forEach(node -> network.know(Members.read(node), AddressSource.SEEDS));
-      }
+    if (cluster.card() != null) {
+      learnAddresses(caller);
+    } else if (isFounder(caller) || !(self.getEphemeral() || caller.getNode().getEphemeral())) {
+      join(caller);
+    } else { // The caller may have meant a former node at this address. Rule J11.
+      lastCall = new Call(Address.of(Members.read(caller.getNode().getMember())), clock.nanos());
     }
   }
 
-  /** Whether the addresses in the catalog may be old, because no node can change them now. */
-  private boolean lacksCatalog() {
-    CatalogGroup catalog = view.catalog().group(Catalog.GROUP);
-    return catalog == null || view.leader(catalog) == 0;
+  private boolean isFounder(NodeCard card) {
+    return card.getFoundersList().stream()
+        .anyMatch(each -> each.getMember().getNode() == resources.nodeId());
+  }
+
+  /** Rule J7. */
+  private void learnAddresses(NodeCard card) {
+    if (!card.getClusterId().equals(cluster.id())) {
+      return;
+    }
+    network.know(Members.read(card.getNode().getMember()), AddressSource.SEEDS);
+    if (!view.knowsMasterOfCatalog()) { // No node can change the addresses in the catalog now.
+      card.getNodesList().stream()
+          .filter(node -> !view.isUp(node.getNode()))
+          .forEach(node -> network.know(Members.read(node), AddressSource.SEEDS));
+    }
   }
 
   private static boolean isValid(NodeCard card) {
@@ -364,7 +396,7 @@ final class Joining {
     }
     nodeAt.keySet().retainAll(present);
     warned.retainAll(present);
-    boolean lacksCatalog = lacksCatalog();
+    boolean lacksCatalog = !view.knowsMasterOfCatalog();
     present.stream()
         .filter(address -> lacksCatalog || !view.isUp(nodeAt.getOrDefault(address, 0)))
         .forEach(this::invite);
@@ -381,14 +413,15 @@ final class Joining {
             .whenCompleteAsync((card, failure) -> openCalls.remove(address), loop)
             .thenAcceptAsync(
                 card -> {
-                  if (card.getClusterId().equals(cluster.id())) {
+                  if (card.getClusterId().equals(cluster.id()) && isValid(card)) {
                     nodeAt.put(address, card.getNode().getMember().getNode());
-                    met(card);
+                    learnAddresses(card);
                   } else if (!card.getClusterId().isEmpty() && warned.add(address)) {
                     log.error(
                         "The node at the join address {} belongs to another cluster than this node."
-                            + " The two refuse each other. Correct {}, or empty"
-                            + " the data directories of the wrong cluster.",
+                            + " The two refuse each other. Unless a name still lists an outdated"
+                            + " address, correct {}, or empty the data directories of the wrong"
+                            + " cluster.",
                         address,
                         OptionNames.of("ManagedOptions.join"));
                   }
@@ -399,89 +432,125 @@ final class Joining {
   /** Asks all join addresses at once. A cluster is founded only from the answers of one round. */
   private void askAll(List<Address> present) {
     isAsking = true;
-    long began = clock.nanos();
-    NodeCard own = card();
-    SortedMap<Integer, NodeCard> empty = new TreeMap<>();
-    List<String> obstacles = new ArrayList<>();
-    List<Address> silent = new ArrayList<>();
-    List<Address> older = new ArrayList<>();
+    Round round = new Round();
     CompletableFuture<?>[] visits =
-        present.stream()
-            .map(
-                address ->
-                    network
-                        .visit(address, own)
-                        .handleAsync(
-                            (card, failure) -> {
-                              if (failure != null) {
-                                silent.add(address);
-                                Throwable root = Throwables.getRootCause(failure);
-                                obstacles.add(address + ": " + ExceptionText.rawMessage(root));
-                              } else if (isTooOld(card)) {
-                                older.add(address);
-                                obstacles.add(
-                                    address
-                                        + " lacks format "
-                                        + WITNESS_FORMAT
-                                        + ", which a witness needs. Upgrade all nodes, and"
-                                        + " finalize the upgrade");
-                                met(card);
-                              } else if (!isValid(card) || objects(card)) {
-                                obstacles.add(
-                                    address
-                                        + ": "
-                                        + CharMatcher.javaIsoControl()
-                                            .removeFrom(card.getObstacle()));
-                              } else if (card.getClusterId().isEmpty()
-                                  && card.getJoinDigest() != own.getJoinDigest()) {
-                                obstacles.add(address + " has found other join addresses");
-                              } else if (card.getClusterId().isEmpty()) {
-                                empty.put(card.getNode().getMember().getNode(), card);
-                              } else {
-                                obstacles.add(
-                                    address
-                                        + " belongs to a cluster"
-                                        + (awaitsUpgrade()
-                                            ? ", but the upgrade of this node is not finalized"
-                                            : ""));
-                                met(card);
-                              }
-                              return address;
-                            },
-                            loop))
-            .toArray(CompletableFuture<?>[]::new);
+        present.stream().map(round::ask).toArray(CompletableFuture<?>[]::new);
+    RunLoop.Timer early = loop.at(clock.nanos() + CHOICE_NANOS, round::chooseEarly);
     var unused =
         CompletableFuture.allOf(visits)
             .thenRunAsync(
                 () -> {
+                  early.cancel();
                   isAsking = false;
-                  hasMetOlder = !older.isEmpty();
-                  if (obstacles.isEmpty()
-                      && empty.values().stream().allMatch(card -> card.getNode().getWitness())) {
-                    obstacles.add("all of them are witnesses. Add the address of a full node");
-                  }
-                  if (obstacles.isEmpty()
-                      && !order.isInForce()
-                      && empty.size() < addresses.neededFounders()) {
-                    obstacles.add("several of them lead to one node");
-                  }
-                  unanswered =
-                      silent.isEmpty()
-                          ? null
-                          : "its join address " + silent.get(0) + " has not answered";
-                  boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
-                  if (obstacles.isEmpty()
-                      && isFresh
-                      && empty.firstKey() == resources.nodeId()) { // Rule J3.
-                    found(empty.values());
-                  } else {
-                    report(
-                        obstacles.isEmpty()
-                            ? "the nodes at the join addresses are founding it"
-                            : String.join("; ", obstacles));
-                  }
+                  round.end();
                 },
                 loop);
+  }
+
+  /** The answers of all join addresses to one card of this node. */
+  private final class Round {
+    private final long began = clock.nanos();
+    private final NodeCard own = card();
+    private final SortedMap<Integer, NodeCard> empty = new TreeMap<>();
+
+    /** The cards of clusters, from the addresses that are not fixed. */
+    private final List<NodeCard> ofClusters = new ArrayList<>();
+
+    private final List<String> obstacles = new ArrayList<>();
+    private final List<Address> silent = new ArrayList<>();
+    private final List<Address> older = new ArrayList<>();
+
+    CompletableFuture<Address> ask(Address address) {
+      return network
+          .visit(address, own)
+          .handleAsync(
+              (card, failure) -> {
+                if (failure != null) {
+                  silent.add(address);
+                  Throwable root = Throwables.getRootCause(failure);
+                  obstacles.add(address + ": " + ExceptionText.rawMessage(root));
+                } else {
+                  answered(address, card);
+                }
+                return address;
+              },
+              loop);
+    }
+
+    private void answered(Address address, NodeCard card) {
+      if (isValid(card) && !card.getClusterId().isEmpty()) {
+        foundCluster(address, card);
+      }
+      if (isTooOld(card)) {
+        older.add(address);
+        obstacles.add(
+            address
+                + " lacks format "
+                + WITNESS_FORMAT
+                + ", which a witness needs. Upgrade all nodes, and finalize the upgrade");
+      } else if (!isValid(card) || objects(card)) {
+        obstacles.add(address + ": " + CharMatcher.javaIsoControl().removeFrom(card.getObstacle()));
+      } else if (!card.getClusterId().isEmpty()) {
+        obstacles.add(
+            address
+                + " belongs to a cluster"
+                + (awaitsUpgrade() ? ", but the upgrade of this node is not finalized" : ""));
+      } else if (card.getJoinDigest() != own.getJoinDigest()) {
+        obstacles.add(address + " has found other join addresses");
+      } else {
+        empty.put(card.getNode().getMember().getNode(), card);
+      }
+    }
+
+    private void foundCluster(Address address, NodeCard card) {
+      if (isFounder(card) || (addresses.isFixed(address) && card.getObstacle().isEmpty())) {
+        join(card);
+      } else if (!addresses.isFixed(address)) {
+        ofClusters.add(card);
+      }
+    }
+
+    void chooseEarly() {
+      if (!ofClusters.isEmpty()) {
+        var unused = choose();
+      }
+    }
+
+    /** Joins the cluster that has answered, if it is the own one. Returns any doubt of that. */
+    private @Nullable String choose() {
+      ClusterChoice.Choice made = choice.choose(ofClusters, clock.nanos());
+      NodeCard card = made.card();
+      if (card != null) {
+        join(card);
+      }
+      return made.doubt();
+    }
+
+    void end() {
+      String doubt = choose();
+      if (doubt != null) {
+        obstacles.add(0, doubt);
+      }
+      hasMetOlder = !older.isEmpty();
+      if (obstacles.isEmpty()
+          && empty.values().stream().allMatch(card -> card.getNode().getWitness())) {
+        obstacles.add("all of them are witnesses. Add the address of a full node");
+      }
+      if (obstacles.isEmpty() && !order.isInForce() && empty.size() < addresses.neededFounders()) {
+        obstacles.add("several of them lead to one node");
+      }
+      unanswered =
+          silent.isEmpty() ? null : "its join address " + silent.get(0) + " has not answered";
+      boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
+      if (obstacles.isEmpty() && isFresh && empty.firstKey() == resources.nodeId()) { // Rule J3.
+        found(empty.values());
+      } else {
+        report(
+            obstacles.isEmpty()
+                ? "the nodes at the join addresses are founding it"
+                : String.join("; ", obstacles));
+      }
+    }
   }
 
   private boolean objects(NodeCard card) {
@@ -536,11 +605,8 @@ final class Joining {
         .execute(
             () -> {
               try {
-                boolean isFounder =
-                    card.getFoundersList().stream()
-                        .anyMatch(each -> each.getMember().getNode() == resources.nodeId());
                 cluster.join(
-                    card.toBuilder().setIsNew(!isFounder).build(),
+                    card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
                     Math.max(LEAST_FORMAT, Math.min(card.getFormat(), allowedFormat())));
                 log.info(
                     "Node {} has joined the cluster {}.",

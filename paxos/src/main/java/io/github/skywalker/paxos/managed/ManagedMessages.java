@@ -51,7 +51,7 @@ public final class ManagedMessages implements Visitors {
 
   @Override
   public void visited(NodeCard visitor) {
-    loop.execute(() -> joining.met(visitor));
+    joining.visitedBy(visitor);
   }
 
   @Override

@@ -123,7 +123,8 @@ public final class ManagedNode {
             this::listen);
     Surveys surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
     GroupEndings endings = new GroupEndings(resources, view, access, surveys);
-    Joining joining = new Joining(resources, cluster, network, view, this::joined);
+    Newcomers newcomers = new Newcomers(resources, view);
+    Joining joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
 
     Registration registration =
         new Registration(
@@ -135,7 +136,7 @@ public final class ManagedNode {
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
     Arrival arrival = new Arrival(resources, cluster, view, tasks, access);
-    this.drain = new SelfDrain(resources, view);
+    this.drain = new SelfDrain(resources, view, newcomers);
     RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view);
     ManagedParts parts =
         new ManagedParts(

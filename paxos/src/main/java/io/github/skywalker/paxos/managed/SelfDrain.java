@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first step of the close of an ephemeral node: it waits until the cluster has taken its
- * replicas. Rule G25.
+ * replicas. Rules G25, J12.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -29,15 +29,17 @@ final class SelfDrain {
 
   private final ManagedOptions options;
   private final ClusterView view;
+  private final Newcomers newcomers;
   private final RunLoop loop;
   private final Clock clock;
   private final AtomicBoolean hasBegun = new AtomicBoolean();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private Departure departure = Departure.STAYS;
 
-  SelfDrain(NodeResources resources, ClusterView view) {
+  SelfDrain(NodeResources resources, ClusterView view, Newcomers newcomers) {
     this.options = resources.options().managed().orElseThrow();
     this.view = view;
+    this.newcomers = newcomers;
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
   }
@@ -65,6 +67,10 @@ final class SelfDrain {
 
   private void look(long began, long reportAt) {
     long now = clock.nanos();
+    if (!newcomers.tryClose(now - began)) {
+      loop.at(now + LOOK_NANOS, () -> look(began, reportAt));
+      return;
+    }
     long timeout = options.drainTimeout().toNanos();
     departure = 3 * (now - began) < 2 * timeout ? Departure.LEAVING : Departure.OVERDUE;
     CatalogState state = view.catalog();

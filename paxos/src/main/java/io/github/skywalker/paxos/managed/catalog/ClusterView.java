@@ -281,6 +281,11 @@ public final class ClusterView {
     return leader;
   }
 
+  public boolean knowsMasterOfCatalog() {
+    CatalogGroup row = catalog().group(Catalog.GROUP);
+    return row != null && leader(row) != 0;
+  }
+
   /** Whether this node takes the requests to a group itself. Rule W8. */
   public boolean serves(int group) {
     Group own = local(group);

@@ -36,8 +36,8 @@ final class SimVisit {
     }
     there.run(
         () -> {
-          NodeCard theirs = there.visitors().card();
           there.visitors().visited(card);
+          NodeCard theirs = there.visitors().card();
           fabric.hop(
               toHost, from.host(), () -> from.run(() -> answer.complete(theirs)), this::fail);
         });
