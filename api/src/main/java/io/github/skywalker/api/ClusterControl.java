@@ -332,20 +332,22 @@ public interface ClusterControl {
 
   /**
    * Names the replica whose state is right, and so ends a {@link Dispute}. The replicas with the
-   * same digest keep their states. All others <b>lose theirs</b>, and fetch the right one; a node
-   * that is down does so when it returns. So do the running replicas that wait at a command which
-   * the named one has executed, also without a dispute.
+   * same digest keep their states. All others <b>lose theirs</b>, and fetch the right one. A node
+   * that is down does so when it returns, also if it has missed the dispute. Without a dispute, the
+   * call replaces the states of the replicas that are down, or that wait at a command which the
+   * named one has executed.
    *
-   * <p>The call can be repeated. If the named node is lost before its state was copied, name
-   * another one.
+   * <p>The call can be repeated. If it has named the wrong node, or that node is lost, name another
+   * one whose state is not replaced yet.
    *
    * @param group the id of a group of which this node has a full replica
    * @param nodeId the node with the right state
    * @return {@link Status#OK} when the decision is stored; the transfers follow. {@link
-   *     Status#CONFLICT} if there is nothing to decide, or the machines of the named replica have
-   *     stopped. {@link Status#UNAVAILABLE} if that replica does not answer, or a node with version
-   *     0.5.0 would have to replace its state. {@link Status#INVALID_NODE} if the named node is no
-   *     full member, and has no digest in the dispute.
+   *     Status#CONFLICT} if there is nothing to decide, an earlier decision has replaced the named
+   *     state, or the machines of the named replica have stopped. {@link Status#UNAVAILABLE} if
+   *     that replica does not answer, or a node with version 0.5.0 would have to replace its state.
+   *     {@link Status#INVALID_NODE} if the named node is no full member, and has no digest in the
+   *     dispute.
    */
   default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();

@@ -39,6 +39,7 @@ final class FaultyCounters implements AutoCloseable {
   final ManagedCluster cluster;
   final VirtualClient client;
   final int group;
+  private final int keptInstances;
   private final Counter[] machines = new Counter[4];
 
   private final class Counter implements QueryMachine, StreamCheckpoint {
@@ -87,6 +88,11 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   FaultyCounters(Path directory) throws IOException {
+    this(directory, 5);
+  }
+
+  FaultyCounters(Path directory, int keptInstances) throws IOException {
+    this.keptInstances = keptInstances;
     cluster = new ManagedCluster(directory, 4);
     for (int place = 0; place < 3; place++) {
       start(place);
@@ -112,7 +118,7 @@ final class FaultyCounters implements AutoCloseable {
                           .digestInstances(DIGEST_INSTANCES)
                           .checkpointInstances(40)
                           .keptCheckpoints(1)
-                          .keptInstances(5);
+                          .keptInstances(keptInstances);
                     });
     cluster.start(place);
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.space.VolumePlan;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
@@ -67,6 +68,9 @@ public final class CheckpointFetcher {
 
   /** The node that sends the checkpoint. */
   private int from;
+
+  /** The last decision of an operator when that node was accepted. */
+  private Decision decision = Decision.NONE;
 
   /** The number of periods since the last piece in which no data of the sender was on its way. */
   private int silence;
@@ -161,6 +165,7 @@ public final class CheckpointFetcher {
       return;
     }
     boolean busy = staged != null && (isSealing || node == from || !isStalled);
+    Decision known = group.decision();
     if (busy || !group.accepts(node) || !group.needs(offer.getName().getInstance())) {
       return;
     }
@@ -175,6 +180,7 @@ public final class CheckpointFetcher {
       staged = opened;
       name = offer.getName();
       from = node;
+      decision = known;
       silence = 0;
       isStalled = false;
       log.info(
@@ -272,7 +278,10 @@ public final class CheckpointFetcher {
     CheckpointManifest manifest = into.manifest();
     long total = manifest == null ? 0 : manifest.totalBytes();
     setProgress(new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total));
-    if (!group.accepts(from)) {
+    if (into.isComplete() && acceptsSender()) {
+      group.completed(from);
+    }
+    if (!acceptsSender()) {
       endTransfer();
       return;
     }
@@ -285,6 +294,10 @@ public final class CheckpointFetcher {
       return;
     }
     ask(into);
+  }
+
+  private boolean acceptsSender() {
+    return group.accepts(from) && !group.decision().supersedes(decision);
   }
 
   private void askAgainFrom(StagedCheckpoint into) {

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.paxos.life.Decision;
 import java.util.OptionalInt;
 
 /** The group for which a checkpoint is fetched from another node. Thread: any. */
@@ -15,6 +16,12 @@ public interface CheckpointReceiver {
 
   /** Returns whether the state of a peer may replace that of the replica now. Rules H8, K2. */
   boolean accepts(int peer);
+
+  /** Returns the last decision of an operator. A transfer ends with the next one. Rule H10. */
+  Decision decision();
+
+  /** Called before a complete checkpoint becomes durable, which {@link #accepts} can still stop. */
+  void completed(int peer);
 
   /** The membership that the group was founded with; without members if it is not known yet. */
   Membership founding();

@@ -7,6 +7,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.proto.CheckpointGone;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Piece;
 import io.github.skywalker.proto.PieceWanted;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ public final class CheckpointSender {
   private final int maxPieceBytes;
   private final SentFileCheck check;
   private final BooleanSupplier mayOffer;
+  private final Supplier<DisputeRecord.Decided> decision;
   private final boolean isWitness;
   private final IntPredicate needsNoMachines;
   private @Nullable Sent last;
@@ -68,12 +71,14 @@ public final class CheckpointSender {
       int maxPieceBytes,
       SentFileCheck check,
       BooleanSupplier mayOffer,
+      Supplier<DisputeRecord.Decided> decision,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     this.isWitness = isWitness;
     this.needsNoMachines = needsNoMachines;
     this.check = check;
     this.mayOffer = mayOffer;
+    this.decision = decision;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
     this.network = network;
@@ -97,7 +102,7 @@ public final class CheckpointSender {
         LastValueMark.read(from == newest ? sent.manifest : checkpoints.manifest(from))
             .ifPresent(checksum -> offer.setAskedInstance(from).setAskedChecksum(checksum));
       }
-      send(node, Envelope.newBuilder().setCheckpointOffer(offer));
+      send(node, Envelope.newBuilder().setCheckpointOffer(offer).setDecision(decision.get()));
     } catch (IOException failed) {
       log.warn(
           "Group {}: the checkpoint of instance {} cannot be read, and is not offered to other"

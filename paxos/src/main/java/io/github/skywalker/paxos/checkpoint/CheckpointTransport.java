@@ -5,6 +5,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.space.VolumePlan;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /** Makes the senders and the fetchers of checkpoints for the groups of one node. */
 public final class CheckpointTransport {
@@ -39,6 +41,7 @@ public final class CheckpointTransport {
    * Makes the part of a group that sends its checkpoints to other nodes.
    *
    * @param mayOffer whether other replicas may get the state of the machines now
+   * @param decision returns the last decision of an operator, which each offer carries
    * @param isWitness whether this replica has no machines
    * @param needsNoMachines whether the replica on another node has none
    */
@@ -47,6 +50,7 @@ public final class CheckpointTransport {
       CheckpointPins inUse,
       Consumer<Damage> repair,
       BooleanSupplier mayOffer,
+      Supplier<DisputeRecord.Decided> decision,
       boolean isWitness,
       IntPredicate needsNoMachines) {
     return new CheckpointSender(
@@ -56,6 +60,7 @@ public final class CheckpointTransport {
         options.maxFrameBytes() / 2,
         new SentFileCheck(kept, repair),
         mayOffer,
+        decision,
         isWitness,
         needsNoMachines);
   }

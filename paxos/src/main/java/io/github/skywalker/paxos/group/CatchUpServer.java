@@ -12,6 +12,9 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message.Learned;
+import io.github.skywalker.paxos.life.Decision;
+import io.github.skywalker.paxos.life.LifeView;
+import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
@@ -43,9 +46,14 @@ public final class CatchUpServer {
   /** Streams that have ended are removed when there are more than this many. */
   private static final int KEPT_STREAMS = 1024;
 
-  /** The replica whose log is read. */
+  /** The replica whose values are sent. */
   record Source(
-      int id, ReplicaStatus status, Applier applier, @Nullable GroupCheckpointing checkpointing) {}
+      int id,
+      ReplicaStatus status,
+      LifeLoop life,
+      Applier applier,
+      @Nullable GroupCheckpointing checkpointing,
+      Grants grants) {}
 
   private record Receiver(int group, int node) {}
 
@@ -69,8 +77,11 @@ public final class CatchUpServer {
   }
 
   /** Answers a request with the values of a replica, except those that are on their way. */
-  synchronized void serve(int group, int node, Learned answer, Skips skips) {
-    Receiver to = new Receiver(group, node);
+  synchronized void serve(Source group, int node, Learned answer) {
+    if (offersNamedState(group, node, answer.first())) {
+      return;
+    }
+    Receiver to = new Receiver(group.id(), node);
     ValueStream stream = asked(to, answer.first());
     List<Value> values = answer.values();
     for (int room = stream.room(flow.bulk(node));
@@ -81,14 +92,37 @@ public final class CatchUpServer {
       while (at < values.size() && piece.add(values.get(at))) {
         at++;
       }
-      send(to, stream, piece, answer.chosenUpTo(), answer.founding(), skips);
+      send(group, to, stream, piece, answer.chosenUpTo(), answer.founding());
     }
   }
 
   /** Answers a request from the log. */
   synchronized void serve(Source group, int node, long from, long upTo) {
-    Receiver to = new Receiver(group.id(), node);
-    readLater(group, to, asked(to, from), upTo);
+    if (!offersNamedState(group, node, from)) {
+      Receiver to = new Receiver(group.id(), node);
+      readLater(group, to, asked(to, from), upTo);
+    }
+  }
+
+  /**
+   * Offers a new replica a checkpoint from after the last decision, because its machines may get
+   * another state from the log than the named one. Returns whether it does. Rule H10.
+   */
+  private boolean offersNamedState(Source group, int node, long from) {
+    LifeView life = group.life().view();
+    Decision decision = life.dispute().decision();
+    GroupCheckpointing checkpointing = group.checkpointing();
+    if (from > 1
+        || decision.round() == 0
+        || checkpointing == null
+        || checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
+        || !life.offersState()
+        || life.isRebuilding()
+        || group.grants().isWitness(node)) {
+      return false;
+    }
+    pace.execute(BackgroundJob.CATCH_UP, () -> checkpointing.sending().offer(node, from));
+    return true;
   }
 
   /** Returns the stream that answers a request. */
@@ -146,7 +180,7 @@ public final class CatchUpServer {
         return; // A later request was answered meanwhile, or has its own task.
       }
       if (!piece.values.isEmpty()) {
-        send(to, stream, piece, upTo, group.status().view().founding(), group.applier().skips());
+        send(group, to, stream, piece, upTo, group.status().view().founding());
         readLater(group, to, stream, upTo);
       }
       if (!stream.isEmpty()) {
@@ -171,21 +205,22 @@ public final class CatchUpServer {
   }
 
   private void send(
+      Source group,
       Receiver to,
       ValueStream stream,
       Piece piece,
       long chosenUpTo,
-      @Nullable Membership founding,
-      Skips skips) {
+      @Nullable Membership founding) {
+    Skips skips = group.applier().skips();
     long first = stream.next();
     Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
-    Envelope envelope = MessageCodec.write(to.group, message);
+    Envelope.Builder envelope =
+        MessageCodec.write(to.group, message).toBuilder()
+            .setDecision(DisputeCodec.write(group.life().view().dispute().decision())); // Rule H10.
     if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) { // Rule K4.
-      ByteString list = ByteString.copyFrom(skips.encode());
-      envelope =
-          envelope.toBuilder().setLearned(envelope.getLearned().toBuilder().setSkips(list)).build();
+      envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));
     }
-    network.send(to.node, Network.Lane.BULK, envelope);
+    network.send(to.node, Network.Lane.BULK, envelope.build());
     stream.sent(piece.values.size(), piece.bytes, flow.bulk(to.node));
   }
 

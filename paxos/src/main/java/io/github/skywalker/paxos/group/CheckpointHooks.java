@@ -80,6 +80,7 @@ record CheckpointHooks(
             inUse,
             damage -> life.post(faultOf(damage)),
             () -> life.view().offersState(),
+            () -> DisputeCodec.write(life.view().dispute().decision()),
             context.isWitness(),
             node ->
                 context.options().id() != Catalog.GROUP

@@ -12,17 +12,11 @@ final class DisputeCodec {
   private DisputeCodec() {}
 
   static DisputeRecord write(DisputeState state) {
-    Decision decision = state.decision();
     DisputeRecord.Builder out =
         DisputeRecord.newBuilder()
+            .setDecision(write(state.decision()))
             .setSince(state.since())
             .setStanding(DisputeRecord.Standing.valueOf(state.standing().name()));
-    out.getDecisionBuilder()
-        .setRound(decision.round())
-        .setNode(decision.node())
-        .setInstance(decision.instance())
-        .addAllKeepers(decision.keepers())
-        .addAllPassed(decision.passed());
     Evidence evidence = state.evidence();
     if (evidence != null) {
       DisputeRecord.Compared.Builder compared =
@@ -49,15 +43,30 @@ final class DisputeCodec {
     return out.build();
   }
 
+  static DisputeRecord.Decided write(Decision decision) {
+    return decision.round() == 0
+        ? DisputeRecord.Decided.getDefaultInstance()
+        : DisputeRecord.Decided.newBuilder()
+            .setRound(decision.round())
+            .setNode(decision.node())
+            .setInstance(decision.instance())
+            .addAllKeepers(decision.keepers())
+            .addAllPassed(decision.passed())
+            .build();
+  }
+
+  static Decision read(DisputeRecord.Decided in) {
+    return new Decision(
+        in.getRound(),
+        in.getNode(),
+        in.getInstance(),
+        List.copyOf(in.getKeepersList()),
+        List.copyOf(in.getPassedList()));
+  }
+
   static DisputeState read(DisputeRecord in) {
-    DisputeRecord.Decided decided = in.getDecision();
     return new DisputeState(
-        new Decision(
-            decided.getRound(),
-            decided.getNode(),
-            decided.getInstance(),
-            List.copyOf(decided.getKeepersList()),
-            List.copyOf(decided.getPassedList())),
+        read(in.getDecision()),
         in.hasEvidence() ? read(in.getEvidence()) : null,
         in.getSince(),
         switch (in.getStanding()) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of an operator for a group whose replicas disagree: describes the difference, and names
- * the right state. Rule H9.
+ * the right state. Rules H9, H10.
  *
  * <p>Thread: any for the calls, which run on the group loop.
  */
@@ -90,7 +90,7 @@ public final class Disputes {
               + " the upgrade, or use another node");
     }
     return ask()
-        .thenComposeAsync(answers -> decide(node, answers, files), context.loop())
+        .thenComposeAsync(answers -> consider(node, answers, files), context.loop())
         .thenApplyAsync(result -> result, context.callbacks());
   }
 
@@ -107,6 +107,65 @@ public final class Disputes {
                       all.complete(answers);
                     }));
     return all;
+  }
+
+  /**
+   * A replica that the last decision has overruled may lose its state at any moment. So the dispute
+   * is opened again first, which stops all transfers, and a second survey counts.
+   */
+  private CompletableFuture<ControlResult> consider(
+      int node, SortedMap<Integer, MachinesTold> answers, GroupCheckpoints files) {
+    Decision last = life.view().dispute().decision();
+    MachinesTold named = answers.get(node);
+    if (named == null || !mayLoseState(node, named, last)) {
+      return decide(node, answers, files);
+    }
+    life.step(new LifeEvent.DisputeLearned(last, Evidence.UNKNOWN));
+    return ask().thenComposeAsync(again -> correct(node, last, again, files), context.loop());
+  }
+
+  private static boolean mayLoseState(int node, MachinesTold named, Decision last) {
+    DisputeState its = DisputeCodec.read(named.getDispute());
+    return last.supersedes(its.decision())
+        ? named.hasDispute() && !last.keepers().contains(node)
+        : named.getIsRevocable() && !its.isOpen();
+  }
+
+  /** Decides if the named state has outlasted the last decision, and else confirms that one. */
+  private CompletableFuture<ControlResult> correct(
+      int node, Decision last, SortedMap<Integer, MachinesTold> answers, GroupCheckpoints files) {
+    DisputeState known = life.view().dispute();
+    if (known.decision().supersedes(last)) {
+      return announce(node, files);
+    }
+    MachinesTold named = answers.get(node);
+    if (named == null || named.getIsRevocable() || !Evidence.UNKNOWN.equals(known.evidence())) {
+      return decide(node, answers, files);
+    }
+    List<Integer> keepers =
+        Stream.concat(last.keepers().stream(), nodes(answers, each -> !isOverruled(each)).stream())
+            .distinct()
+            .toList();
+    life.step(
+        new LifeEvent.DisputeLearned(
+            new Decision(last.round() + 1, last.node(), last.instance(), keepers, last.passed()),
+            null));
+    return ask().thenCompose(told -> tooLate(node, last));
+  }
+
+  private static boolean isOverruled(MachinesTold answer) {
+    return DisputeCodec.read(answer.getDispute()).isOverruled();
+  }
+
+  private static CompletableFuture<ControlResult> tooLate(int node, Decision last) {
+    return result(
+        Status.CONFLICT,
+        "there is nothing left to decide: node "
+            + node
+            + " has the state of node "
+            + last.node()
+            + ", which the last decision has named. If that decision has replaced its state, its"
+            + " former checkpoint is in the directory \"suspect\" of the group");
   }
 
   private CompletableFuture<ControlResult> decide(
@@ -137,22 +196,22 @@ public final class Disputes {
             .flatMap(each -> DisputeCodec.read(each.getDispute()).waiters().all().stream())
             .filter(each -> !answers.containsKey(each.node()))
             .toList();
-    List<Integer> overruled =
-        nodes(answers, each -> DisputeCodec.read(each.getDispute()).isOverruled());
     if (!known.isOpen() && waiting.isEmpty() && silent.isEmpty()) {
       if (known.decision().node() == node) {
         return announce(node, files);
       }
-      if (overruled.isEmpty()) {
-        return result(
-            Status.CONFLICT,
-            "the group has no dispute, and no replica waits at a command that node "
-                + node
-                + " has executed");
-      }
+      return known.decision().round() > 0
+          ? tooLate(node, known.decision())
+          : result(
+              Status.CONFLICT,
+              "the group has no dispute, and no replica waits at a command that node "
+                  + node
+                  + " has executed");
     }
-    List<Integer> keepers =
-        known.keepersWith(node).stream().filter(each -> !waiting.contains(each)).toList();
+    // Without different digests, only an exception speaks against a replica that answers.
+    List<Integer> alike =
+        known.isOpen() ? known.keepersWith(node) : nodes(answers, each -> !isOverruled(each));
+    List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
     List<Integer> tooOld =
         nodes(answers, each -> !each.hasDispute() && known.isOpen()).stream()
             .filter(each -> !keepers.contains(each))

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.checkpoint.CheckpointReceiver;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.OptionalInt;
@@ -35,6 +36,18 @@ record FetchingGroup(
   @Override
   public boolean accepts(int peer) {
     return life.view().acceptsStateOf(peer) && hasReplayed.getAsBoolean();
+  }
+
+  @Override
+  public Decision decision() {
+    return life.view().dispute().decision();
+  }
+
+  @Override
+  public void completed(int peer) {
+    if (decision().round() > 0) {
+      life.stepAtOnce(new LifeEvent.StateComplete(peer));
+    }
   }
 
   private boolean repairs(long instance) {

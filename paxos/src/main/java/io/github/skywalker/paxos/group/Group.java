@@ -111,7 +111,7 @@ public final class Group {
             this::logFailed);
     this.life =
         new LifeLoop(
-            new Life(LifeInputs.setup(context, services), skips, dispute),
+            new Life(LifeInputs.setup(context, services, kept != null), skips, dispute),
             context.loop(),
             this::situation,
             this::carryOut,

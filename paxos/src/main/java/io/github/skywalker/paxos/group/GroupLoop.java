@@ -104,8 +104,8 @@ public final class GroupLoop implements PeerEvents.Subscriber {
         new GroupSender(
             options.id(),
             services.peers().network(),
-            (answer, to) ->
-                services.peers().catchUp().serve(options.id(), to, answer, applier.skips()),
+            (answer, to) -> services.peers().catchUp().serve(parts.source(), to, answer),
+            () -> parts.life().view().dispute().decision(),
             loop,
             clock,
             trace);

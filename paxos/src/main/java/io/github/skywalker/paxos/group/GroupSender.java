@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
@@ -14,6 +15,7 @@ import io.github.skywalker.util.RunLoop;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ final class GroupSender {
   private final int group;
   private final Network network;
   private final ObjIntConsumer<Message.Learned> catchUp;
+  private final Supplier<Decision> decision;
   private final RunLoop loop;
   private final Clock clock;
   private final @Nullable MessageTrace trace;
@@ -50,12 +53,14 @@ final class GroupSender {
       int group,
       Network network,
       ObjIntConsumer<Message.Learned> catchUp,
+      Supplier<Decision> decision,
       RunLoop loop,
       Clock clock,
       @Nullable MessageTrace trace) {
     this.group = group;
     this.network = network;
     this.catchUp = catchUp;
+    this.decision = decision;
     this.loop = loop;
     this.clock = clock;
     this.trace = trace;
@@ -132,6 +137,14 @@ final class GroupSender {
                 && chosen.ballot().equals(ballot)));
   }
 
+  /** The receiver learns of the last decision before it acts on the message. Rule H10. */
+  private Envelope withDecision(Envelope message) {
+    Decision last = decision.get();
+    return last.round() == 0
+        ? message
+        : message.toBuilder().setDecision(DisputeCodec.write(last)).build();
+  }
+
   /** Passes messages to the network; one that goes to several nodes in a row is encoded once. */
   @NotInlined
   private void transmit(List<Ready.Send> sends) {
@@ -150,7 +163,7 @@ final class GroupSender {
       if (message != written) {
         encoded = Phase2Codec.write(group, message);
         if (encoded == null) {
-          envelope = MessageCodec.write(group, message);
+          envelope = withDecision(MessageCodec.write(group, message));
         }
         written = message;
       }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LifeInputs {
   private LifeInputs() {}
 
-  static Setup setup(GroupContext context, NodeServices services) {
+  static Setup setup(GroupContext context, NodeServices services, boolean hasDisk) {
     GroupOptions options = context.options();
     boolean isManaged = services.resources().options().managed().isPresent();
     return new Setup(
@@ -26,6 +26,7 @@ final class LifeInputs {
         !isManaged || options.id() < Catalog.GROUP
             ? Setup.Origin.PROGRAM
             : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
+        hasDisk,
         options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
         Applier.canDiscard(options.machines()),
         options.retryPeriod().toNanos());

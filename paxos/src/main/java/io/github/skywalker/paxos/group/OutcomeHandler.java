@@ -265,9 +265,8 @@ final class OutcomeHandler implements Outcome.Handler {
   public void serve(Outcome.Serve outcome) {
     long readable = Math.min(outcome.upTo(), parts.readableUpTo());
     if (outcome.from() <= readable) {
-      CatchUpServer.Source source =
-          new CatchUpServer.Source(options.id(), parts.status(), applier, parts.checkpointing());
-      parts.services().peers().catchUp().serve(source, outcome.node(), outcome.from(), readable);
+      CatchUpServer server = parts.services().peers().catchUp();
+      server.serve(parts.source(), outcome.node(), outcome.from(), readable);
     }
   }
 

@@ -49,6 +49,11 @@ record ReplicaParts(
     return checkpointing == null ? null : checkpointing.checkpoints();
   }
 
+  CatchUpServer.Source source() {
+    return new CatchUpServer.Source(
+        id(), status, life, applier, checkpointing, services.peers().grants());
+  }
+
   /** The instance up to which all chosen values can be read from the log. Thread: group loop. */
   long readableUpTo() {
     return log.readableUpTo(view().chosenUpTo());

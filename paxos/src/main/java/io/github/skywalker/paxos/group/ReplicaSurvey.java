@@ -9,6 +9,7 @@ import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.LifeView;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the other replicas of a group how far their machines have come, and answers their questions.
  * The answers also carry the skipped commands. Questions and answers spread a dispute and its
- * decision. Rules K2, K4, K7, H8.
+ * decision. Rules K2, K4, K7, H8, H10.
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
@@ -52,6 +53,9 @@ public final class ReplicaSurvey {
   private final LifeLoop life;
   private final Applier applier;
   private final Inquiries<MachinesTold> inquiries;
+
+  /** Whether a node with an earlier version is being asked for the last decision. */
+  private boolean asksForDecision;
 
   ReplicaSurvey(
       GroupContext context,
@@ -176,7 +180,8 @@ public final class ReplicaSurvey {
         answer.getChosenUpTo(),
         answer.getFailedAt(),
         answer.getMayDelete(),
-        answer.getDispute().hasEvidence());
+        answer.getDispute().hasEvidence(),
+        answer.getFollowsAllDecisions());
   }
 
   /**
@@ -259,11 +264,57 @@ public final class ReplicaSurvey {
   }
 
   /**
+   * Reads the decision and the skips that a message carries. Rules K4, H10. Thread: any.
+   *
+   * @return a task for the group loop, which must precede the handling of the message; null if the
+   *     message has no news
+   */
+  public @Nullable Runnable newsIn(int node, Envelope message) throws MalformedMessageException {
+    ByteString skips = message.getLearned().getSkips();
+    Runnable decision = context.isWitness() ? null : decisionIn(node, message);
+    if (skips.isEmpty()) {
+      return decision;
+    }
+    Runnable skipping = learning(skips);
+    return decision == null
+        ? skipping
+        : () -> {
+          decision.run();
+          skipping.run();
+        };
+  }
+
+  private @Nullable Runnable decisionIn(int node, Envelope message) {
+    if (!message.hasDecision()) {
+      boolean isOfEarlierVersion = message.hasLearned() || message.hasCheckpointOffer();
+      return isOfEarlierVersion && services.canRepair() ? () -> askForDecision(node) : null;
+    }
+    Decision its = DisputeCodec.read(message.getDecision());
+    return its.supersedes(life.view().dispute().decision())
+        ? () -> life.step(new LifeEvent.DisputeLearned(its, null))
+        : null;
+  }
+
+  /**
+   * Version 0.6.0 tells its decision only in surveys. The sender's heartbeat may not be here yet.
+   */
+  private void askForDecision(int sender) {
+    if (!asksForDecision) {
+      asksForDecision = true;
+      Set<Integer> nodes = runningReplicas();
+      if (!peers.grants().isWitness(sender)) {
+        nodes.add(sender);
+      }
+      ask(() -> nodes, answers -> asksForDecision = false);
+    }
+  }
+
+  /**
    * Reads the skips that another node has sent. Rule K4. Thread: any.
    *
    * @return a task for the group loop, which adds those that this replica has not reached
    */
-  public Runnable learning(ByteString encoded) throws MalformedMessageException {
+  private Runnable learning(ByteString encoded) throws MalformedMessageException {
     Skips skips;
     try {
       skips = Skips.decode(encoded.toByteArray());
@@ -292,6 +343,7 @@ public final class ReplicaSurvey {
         .setSkips(ByteString.copyFrom(applier.skips().encode()))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
+        .setFollowsAllDecisions(true)
         .setIsRevocable(present.isRevocable());
 
     MachineFailure failure = present.failure();

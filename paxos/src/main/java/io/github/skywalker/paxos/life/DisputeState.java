@@ -1,13 +1,13 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.Skips;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The knowledge of one replica about different states in its group. It is stored on the disk, and
- * the surveys spread the decision and the evidence. Rules H8, H9.
+ * the surveys spread the decision and the evidence. Rules H8 to H10.
  *
  * @param decision the last decision
  * @param evidence the difference since that decision; null if there is no dispute
@@ -64,26 +64,21 @@ public record DisputeState(
   }
 
   /**
-   * Adds the knowledge of another replica.
+   * Adds the knowledge of another replica. A new decision overrules each state that it does not
+   * keep, whether or not this replica has seen the dispute. Rule H10.
    *
-   * @param failedAt the instance at which this replica waits; 0 if it does not
+   * @param isEmpty whether this replica has no state yet
    */
   DisputeState merged(
-      Decision its, @Nullable Evidence found, int self, long failedAt, Skips skips) {
-    int order = Decision.ORDER.compare(its, decision);
-    DisputeState next = order > 0 ? decided(its, self, failedAt) : this;
-    return order >= 0 && found != null ? next.with(found, self, skips) : next;
-  }
-
-  private DisputeState decided(Decision next, int self, long failedAt) {
-    boolean applies =
-        isOverruled() || (isOpen() && since <= next.instance()) || next.passed().contains(failedAt);
-    return new DisputeState(
-        next,
-        null,
-        0,
-        applies && !next.keepers().contains(self) ? Standing.OVERRULED : Standing.IN_USE,
-        Waiters.NONE);
+      Decision its, @Nullable Evidence found, int self, boolean isEmpty, Skips skips) {
+    DisputeState next = this;
+    if (its.supersedes(decision)) {
+      boolean keeps = its.keepers().contains(self) || (isEmpty && !isOverruled());
+      next =
+          new DisputeState(
+              its, null, 0, keeps ? Standing.IN_USE : Standing.OVERRULED, Waiters.NONE);
+    }
+    return found == null || decision.supersedes(its) ? next : next.with(found, self, skips);
   }
 
   private DisputeState with(Evidence found, int self, Skips skips) {
@@ -111,28 +106,25 @@ public record DisputeState(
   }
 
   /**
-   * Lets the members that serve take the place of keepers that have all left the group. The state
-   * of a keeper goes only when an intact one remains. Rules H9, I3.
+   * Lets the members that serve take the place of keepers that do not. A member with version 0.6.0
+   * may have ignored the decision, so it counts only when all keepers have left. Rules H10, I3.
    */
   DisputeState withSuccessors(Survey survey, Situation now) {
-    if (!isOverruled()
-        || decision.keepers().stream()
-            .anyMatch(
-                node -> now.fullMembers().contains(node) || survey.answers().containsKey(node))) {
+    List<Integer> keepers = decision.keepers();
+    Predicate<Survey.Answer> serves =
+        answer -> answer.holds(decision.instance()) && !answer.isInDispute();
+    if (!isOverruled() || survey.nodes(serves).stream().anyMatch(keepers::contains)) {
       return this;
     }
-    List<Integer> keepers = new ArrayList<>(decision.keepers());
-    survey.nodes(answer -> answer.holds(decision.instance()) && !answer.isInDispute()).stream()
-        .filter(now.fullMembers()::contains)
-        .forEach(keepers::add);
-    Decision wider =
-        new Decision(
-            decision.round(),
-            decision.node(),
-            decision.instance(),
-            List.copyOf(keepers),
-            decision.passed());
-    return new DisputeState(wider, evidence, since, standing, waiters);
+    boolean haveLeft =
+        keepers.stream()
+            .noneMatch(
+                node -> now.fullMembers().contains(node) || survey.answers().containsKey(node));
+    List<Integer> successors =
+        survey.nodes(serves.and(answer -> haveLeft || answer.followsAllDecisions())).stream()
+            .filter(now.fullMembers()::contains)
+            .toList();
+    return new DisputeState(decision.withKeepers(successors), evidence, since, standing, waiters);
   }
 
   /** Notes that the overruled state is gone. */
@@ -149,7 +141,7 @@ public record DisputeState(
         : !decision.equals(Decision.NONE) && decision.node() == node;
   }
 
-  /** Returns the replicas that would keep their states if an operator named a node. */
+  /** Returns a node, and the others that have its digest in the dispute. */
   public List<Integer> keepersWith(int node) {
     return evidence == null ? List.of(node) : evidence.equalTo(node);
   }

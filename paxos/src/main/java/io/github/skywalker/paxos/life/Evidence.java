@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  */
 public record Evidence(long instance, int machine, List<Integer> members, List<Digest> digests) {
   /** The evidence of a dispute whose digests were not stored, or cannot be read. */
-  static final Evidence UNKNOWN = new Evidence(0, 0, List.of(), List.of());
+  public static final Evidence UNKNOWN = new Evidence(0, 0, List.of(), List.of());
 
   /** Replicas keep the greatest evidence, so that they come to agree on the minority. */
   static final Comparator<Evidence> WEIGHT =

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one replica: an event in, effects out. Rules H1 to H9.
+ * The life of one replica: an event in, effects out. Rules H1 to H10.
  *
  * <pre>
  * OPENING --> SERVING
@@ -397,11 +397,11 @@ public final class Life {
 
     @Override
     public void disputeLearned(LifeEvent.DisputeLearned event) {
-      long waitsAt = wait == null ? 0 : wait.failure().instance();
-      follow(dispute.merged(event.decision(), event.evidence(), setup.node(), waitsAt, skips));
+      boolean isEmpty = now.chosenUpTo() == 0 && now.heldUpTo() == 0;
+      follow(dispute.merged(event.decision(), event.evidence(), setup.node(), isEmpty, skips));
     }
 
-    /** Rules H8, H9. */
+    /** Rules H8 to H10. */
     private void follow(DisputeState next) {
       DisputeState before = dispute;
       if (before.isOverruled() && !next.isOverruled() && rebuild != null && rebuild.isRevocable()) {
@@ -412,13 +412,24 @@ public final class Life {
       if (!hasStarted) {
         return;
       }
-      if (next.isOverruled() && !before.isOverruled()) {
+      boolean isDecided = next.decision().supersedes(before.decision());
+      if (isDecided && next.isOverruled()) {
         overrule();
         proceed();
       } else if (next.isOpen() && (!before.isOpen() || next.standing() != before.standing())) {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
         stepBegan();
+      } else if (isDecided && !next.isOpen() && hasRunningState()) {
+        out.add(new LifeEffect.Preserve(Output.NO_TICKET)); // A replay may yield another state.
       }
+    }
+
+    private boolean hasRunningState() {
+      return wait == null
+          && rebuild == null
+          && now.hasFormat()
+          && setup.hasCheckpoints()
+          && now.chosenUpTo() > 0;
     }
 
     private void setDispute(DisputeState next) {
@@ -457,10 +468,13 @@ public final class Life {
     }
 
     private void overrule() {
-      if (rebuild != null && rebuild.isMarked()) {
+      StateFault fault = StateFault.ofDecision(dispute.decision(), wait != null);
+      if (!setup.hasDisk()) {
+        end(fault.detail() + ", and a node without a data directory cannot fetch it");
         return;
       }
-      Rebuild begun = repair(StateFault.ofDecision(dispute.decision(), wait != null));
+      Rebuild begun = rebuild != null && rebuild.isMarked() ? rebuild : repair(fault);
+      begun.overrule(dispute.decision().instance());
       failure = null;
       if (!setup.hasCheckpoints()) { // No state can be copied, so new machines execute the log.
         begun.spoilFiles();
@@ -516,6 +530,13 @@ public final class Life {
       }
       if (isAt(Step.AWAITING_MACHINES) && setup.origin() != Setup.Origin.TYPE) {
         tell(Objects.requireNonNull(rebuild).describe());
+      }
+    }
+
+    @Override
+    public void stateComplete(int node) {
+      if (rebuild != null && view.acceptsStateOf(node)) {
+        rebuild.admit();
       }
     }
 

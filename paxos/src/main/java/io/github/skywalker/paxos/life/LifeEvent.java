@@ -88,6 +88,14 @@ public sealed interface LifeEvent {
     }
   }
 
+  /** A checkpoint of a node is complete, and becomes durable if the replica accepts that node. */
+  record StateComplete(int node) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.stateComplete(node);
+    }
+  }
+
   /** A checkpoint of another node is durable on this node. */
   record StateReceived(long instance) implements LifeEvent {
     @Override
@@ -243,6 +251,8 @@ public sealed interface LifeEvent {
     void faultFound(FaultFound event);
 
     void skipLearned(SkipLearned event);
+
+    void stateComplete(int node);
 
     void stateReceived(long instance);
 

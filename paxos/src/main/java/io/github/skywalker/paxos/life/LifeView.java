@@ -76,9 +76,12 @@ public record LifeView(
     return !dispute.isOpen() && !dispute.isOverruled();
   }
 
-  /** Returns whether a checkpoint of a node may replace the state. Rules H8, K2. */
+  /** Returns whether a checkpoint of a node may replace the state. Rules H4, H8, K2. */
   public boolean acceptsStateOf(int node) {
-    return !isWaiting() && dispute.acceptsStateOf(node);
+    // An overruled replica first keeps its own last checkpoint for an inspection.
+    return !isWaiting()
+        && dispute.acceptsStateOf(node)
+        && (!dispute.isOverruled() || wantedInstance > 0);
   }
 
   public boolean isWaiting() {

@@ -5,6 +5,7 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.util.Invariant;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -44,6 +45,15 @@ final class Rebuild {
     NEW
   }
 
+  /** A checkpoint of another node that is not adopted yet, and may be on the disk. */
+  private enum Arrival {
+    NONE,
+    /** Its sender is a keeper of the last decision. */
+    ADMITTED,
+    /** Its sender was chosen before the last decision. */
+    OUTDATED
+  }
+
   private final Setup setup;
   private final Output out;
   private StateFault fault;
@@ -65,6 +75,11 @@ final class Rebuild {
   private boolean isMarked;
 
   private boolean hasAdopted;
+
+  /** The instance of the decision whose state is fetched; 0 if there is none. */
+  private long decidedAt;
+
+  private Arrival arrival = Arrival.NONE;
 
   /** See {@link LifeView#wantedInstance}. */
   private long wanted;
@@ -101,7 +116,7 @@ final class Rebuild {
 
   /** Whether only a decision speaks against the present state, and that state still exists. */
   boolean isRevocable() {
-    return fault.isOfDecision() && isMarked && step != Step.ADOPTING && !mustMarkMachines;
+    return fault.isOfDecision() && isMarked && arrival == Arrival.NONE && !mustMarkMachines;
   }
 
   /** Returns the newest fault. */
@@ -182,6 +197,24 @@ final class Rebuild {
     mustFetch = false;
     isMarked = false;
     hasAdopted = true;
+    decidedAt = 0;
+    arrival = Arrival.NONE;
+  }
+
+  /** Notes that only a state of a keeper counts, from the instance of a decision on. Rule H10. */
+  void overrule(long instance) {
+    decidedAt = Math.max(1, instance);
+    if (step == Step.ADOPTING) {
+      unstoredMark = fault.mark(); // The abandoned step may have deleted it.
+    }
+    if (step == Step.ADOPTING || arrival != Arrival.NONE) {
+      arrival = Arrival.OUTDATED;
+    }
+  }
+
+  /** Notes that the checkpoint of an accepted node is about to become durable. */
+  void admit() {
+    arrival = Arrival.ADMITTED;
   }
 
   /** Notes that the next step begins after a pause. Rule H7. */
@@ -198,6 +231,7 @@ final class Rebuild {
     unstoredMark = "";
     mustFetch = false;
     isMarked = false;
+    decidedAt = 0;
     mustUnmark = true;
     keepsFiles = true;
     pauseNanos = 0;
@@ -254,7 +288,7 @@ final class Rebuild {
 
   /** The new state contains all values that this replica has executed, so reads never go back. */
   private void want(Skips skips, Situation now) {
-    wanted = Math.max(1, Math.max(now.chosenUpTo(), now.heldUpTo()));
+    wanted = Math.max(Math.max(1, decidedAt), Math.max(now.chosenUpTo(), now.heldUpTo()));
     for (Skip skip : skips.all()) {
       wanted = Math.max(wanted, skip.decidedAt()); // Rule K5.
     }
@@ -275,11 +309,14 @@ final class Rebuild {
     }
   }
 
-  /** Asks one of the replicas that hold an intact state, and are not in dispute. */
+  /**
+   * Asks one of the replicas that hold an intact state, and are not in dispute; a named one first.
+   */
   void ask(Survey survey, DisputeState dispute, Situation now) {
     List<Integer> sources =
         survey.nodes(answer -> answer.holds(wanted) && !answer.isInDispute()).stream()
             .filter(dispute::acceptsStateOf)
+            .sorted(Comparator.comparing(node -> node != dispute.decision().node()))
             .toList();
     if (wanted > 0 && !sources.isEmpty() && !now.isArriving()) {
       int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
@@ -289,7 +326,10 @@ final class Rebuild {
 
   /** Notes a checkpoint of another node. */
   void received(long instance, Skips skips, Situation now) {
-    if (wanted > 0 && instance >= wanted) {
+    if (decidedAt > 0 && arrival != Arrival.ADMITTED) {
+      arrival = Arrival.OUTDATED;
+      wanted = wanted == 0 ? 0 : Math.max(wanted, instance); // The right one must replace it.
+    } else if (wanted > 0 && instance >= wanted) {
       ticket = out.newTicket();
       wanted = 0;
       begin(Step.ADOPTING, new LifeEffect.Adopt(ticket, instance));

@@ -32,6 +32,8 @@ public record Survey(SortedMap<Integer, Answer> answers) {
    * @param failedAt the instance at which a machine has failed; 0 if none has
    * @param mayDelete whether the replica is about to delete its state. Rule H5.
    * @param isInDispute whether the replica knows of different digests. Rule H8.
+   * @param followsAllDecisions false for version 0.6.0, which ignores a decision whose dispute it
+   *     has missed. Rule H10.
    */
   public record Answer(
       Machines machines,
@@ -39,7 +41,8 @@ public record Survey(SortedMap<Integer, Answer> answers) {
       long chosenUpTo,
       long failedAt,
       boolean mayDelete,
-      boolean isInDispute) {
+      boolean isInDispute,
+      boolean followsAllDecisions) {
 
     /** Returns whether the replica has executed an instance. */
     public boolean hasExecuted(long instance) {

@@ -65,7 +65,7 @@ final class GroupHandlers {
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);
     handle(this::toReplica, ofReplicas());
     handle(
-        transfers::received,
+        (group, node, message) -> toTransfers(transfers, group, node, message),
         MessageCase.CHECKPOINT_OFFER,
         MessageCase.PIECE_WANTED,
         MessageCase.PIECE,
@@ -144,13 +144,26 @@ final class GroupHandlers {
 
   private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {
     Message read = MessageCodec.read(message);
-    Runnable learning =
-        message.getLearned().getSkips().isEmpty()
-            ? Runnables.doNothing()
-            : group.survey().learning(message.getLearned().getSkips());
+    Runnable news = group.survey().newsIn(node, message);
     if (read != null) {
-      step(group, node, read, Mailbox.cost(message), learning);
+      step(group, node, read, Mailbox.cost(message), news == null ? Runnables.doNothing() : news);
     }
+  }
+
+  /** An offer tells a new replica the last decision before that replica has a state. Rule H10. */
+  private void toTransfers(CheckpointTransfers transfers, Group group, int node, Envelope message)
+      throws MalformedMessageException {
+    Runnable news = group.survey().newsIn(node, message);
+    if (news == null) {
+      transfers.received(group, node, message);
+      return;
+    }
+    Runnable inOrder =
+        () -> {
+          news.run();
+          transfers.received(group, node, message);
+        };
+    resources.loops().mailboxOf(group.id()).offer(node, Mailbox.cost(message), inOrder);
   }
 
   private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.TestUser;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
@@ -28,7 +29,7 @@ class GroupSenderTest {
   private final List<String> sent = new ArrayList<>();
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   private final GroupSender sender =
-      new GroupSender(0, new Recorder(), null, new Timers(), () -> NOW, null);
+      new GroupSender(0, new Recorder(), null, () -> Decision.NONE, new Timers(), () -> NOW, null);
 
   private static List<Ready.Send> toAll(Message message) {
     return List.of(new Ready.Send(2, message), new Ready.Send(3, message));

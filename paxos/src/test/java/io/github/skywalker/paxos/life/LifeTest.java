@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Transcripts of the life of node 1 in a group of three. Rules H1 to H9. */
+/** Transcripts of the life of node 1 in a group of three. Rules H1 to H10. */
 final class LifeTest {
 
   private static final long CHOSEN = 10;
   private static final Answer HEALTHY =
-      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false);
-  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false, false);
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false, true);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false, false, true);
   private static final Answer FAILED =
-      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false);
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false, true);
   private static final LifeEvent THROWS =
       new LifeEvent.MachineFailed(
           new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
@@ -51,7 +51,7 @@ final class LifeTest {
   private long surveyTicket;
 
   private void open(Origin origin) {
-    life = new Life(new Setup(7, 1, origin, true, true, 100), Skips.NONE, DisputeState.NONE);
+    life = new Life(new Setup(7, 1, origin, true, true, true, 100), Skips.NONE, DisputeState.NONE);
   }
 
   private void start(Origin origin) {
@@ -207,7 +207,7 @@ final class LifeTest {
 
   @Test
   void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
-    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, false, false);
+    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, false, false, true);
     for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
       start(Origin.PROGRAM);
       expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
@@ -273,15 +273,73 @@ final class LifeTest {
     expect(NO_ROOM, State.SERVING, "");
     expect(compared(8, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
     expect(compared(9, "bbb"), State.DISPUTED, "");
-    expect(named(1, 1), State.SERVING, "StoreDispute");
+    expect(named(1, 1), State.SERVING, "StoreDispute Preserve");
     expect(compared(CHOSEN + 1, "abb"), State.SERVING, ""); // Digests of the overruled states.
   }
 
+  /** Lets a decision for node 3 overrule a replica that knows of no dispute. */
+  private void fetchesFromThird() {
+    start(Origin.PROGRAM);
+    rebuilds(named(1, 3), "StoreDispute Report Preserve");
+    rebuilds(done(), "StopMachines Store");
+    assertFalse(life.view().acceptsStateOf(3));
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().acceptsStateOf(3));
+  }
+
   @Test
-  void aDecisionDoesNotApplyToALaterDispute() {
-    start(Origin.TYPE);
-    expect(compared(CHOSEN + 1, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
-    expect(named(1, 3), State.SERVING, "StoreDispute");
+  void aDecisionThatArrivesInALaterDisputeDeletesNoState() {
+    fetchesFromThird();
+    Decision decision = life.view().dispute().decision();
+    rebuilds(
+        new LifeEvent.DisputeLearned(decision, Evidence.UNKNOWN), "StoreDispute Warn AskReplicas");
+    assertFalse(life.view().acceptsStateOf(3));
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    assertTrue(life.view().isRevocable());
+  }
+
+  @Test
+  void theFetchedStateContainsTheInstanceOfTheDecision() {
+    fetchesFromThird();
+    Decision ahead = new Decision(2, 3, CHOSEN + 5, List.of(3), List.of());
+    rebuilds(new LifeEvent.DisputeLearned(ahead, null), "StoreDispute AskReplicas");
+    assertEquals(CHOSEN + 5, life.view().wantedInstance());
+  }
+
+  @Test
+  void aStateThatWasAdmittedBeforeTheLastDecisionIsNotAdopted() {
+    fetchesFromThird();
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(named(2, 2), "StoreDispute AskReplicas");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "");
+    assertEquals(CHOSEN + 1, life.view().wantedInstance());
+
+    rebuilds(new LifeEvent.StateComplete(2), "");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "Adopt");
+  }
+
+  @Test
+  void aDecisionDuringTheAdoptionBeginsTheFetchAgain() {
+    fetchesFromThird();
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(RECEIVED, "Adopt");
+    LifeEvent adopted = done();
+    rebuilds(named(2, 2), "StoreDispute Store");
+    rebuilds(adopted, "");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().dispute().isOverruled());
+    assertFalse(life.view().isRevocable());
+  }
+
+  @Test
+  void aMemberThatMayHaveIgnoredTheDecisionIsAskedOnlyWhenTheKeepersHaveLeft() {
+    Answer earlierVersion = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false, false);
+    Survey withoutKeeper = new Survey(new TreeMap<>(Map.of(2, earlierVersion)));
+    fetchesFromThird();
+    rebuilds(new LifeEvent.Surveyed(surveyTicket, withoutKeeper), "SetTimer");
+    members = List.of(1, 2);
+    rebuilds(
+        new LifeEvent.Surveyed(surveyTicket, withoutKeeper), "StoreDispute AskForState SetTimer");
   }
 
   @Test
@@ -295,6 +353,9 @@ final class LifeTest {
     assertEquals(
         new LifeEffect.AskForState(3, CHOSEN),
         expect(answers(HEALTHY, HEALTHY), State.REBUILDING, "AskForState SetTimer").get(0));
+    assertTrue(life.view().isRevocable());
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    assertFalse(life.view().isRevocable());
     rebuilds(RECEIVED, "Adopt");
     rebuilds(done(), "StartMachines StoreDispute");
     rebuilds(done(), "");
@@ -322,8 +383,8 @@ final class LifeTest {
   @Test
   void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
     start(Origin.PROGRAM);
-    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true, false);
-    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false, false);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true, false, true);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false, false, true);
     for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
       expect(NO_ROOM, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The script for the faults of replicas in a cluster without a spare node, under load, and with
- * crashes during the repairs. Rules H1 to H9, K2.
+ * crashes during the repairs. Rules H1 to H10, K2.
  *
  * <p>Proven damage must be repaired without an operator. After an exception or different digests,
  * each replica must keep its state and its vote until an operator decides.
@@ -61,6 +61,9 @@ final class RebuildsRun {
     List<Runnable> steps = new ArrayList<>(List.of(table::start));
     for (Runnable fault : faults.subList(0, 3)) {
       steps.addAll(List.of(this::prepare, fault, table::awaitEqualStates));
+    }
+    if (script.swarm.seed.number() % 2 == 1) {
+      steps.addAll(List.of(this::prepare, this::disputeIsMissed, table::awaitEqualStates));
     }
     cluster.play(steps);
   }
@@ -264,6 +267,32 @@ final class RebuildsRun {
     disturb(wrong.get(0), right.get(0));
     wrong.forEach(this::requireSuspect);
     requireNoRepair(right);
+  }
+
+  /** Two states go wrong, and one of their hosts is down until the other one is repaired. */
+  private void disputeIsMissed() {
+    Host right = cluster.anyOf(table.hosts);
+    Host absent = cluster.anyOf(others(right));
+    Host present = cluster.runningExcept(List.of(right, absent)).get(0);
+    strike(List.of(absent, present), Bug.DIVERGES);
+    write(absent, 1);
+    table.checkpoint(absent);
+    script.crash(absent);
+    table.noteCrash(absent);
+    cluster.await(
+        "a dispute",
+        () -> {
+          write(present, 1);
+          return table.report(right).dispute().isPresent();
+        });
+    decide(right);
+    awaitRepair(present, RepairCause.DIFFERENT_STATE, right);
+    absent.start();
+    cluster.await(
+        "a repair of the replica that has missed the dispute",
+        () -> table.repairs(absent, RepairCause.DIFFERENT_STATE) > 0);
+    disturb(absent, right);
+    requireNoRepair(List.of(right));
   }
 
   private void fileIsDamaged() {

@@ -1,0 +1,187 @@
+package io.github.skywalker.paxos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The decision of an operator holds for each replica, also for one that was down. Rules H9, H10.
+ */
+@VirtualTime
+final class DecisionTest {
+  @TempDir Path directory;
+
+  /**
+   * Lets the places 0 and 1 count two commands twice, and stops place 1 before the next comparison.
+   *
+   * @return the count of place 2; that of place 0 is higher by two
+   */
+  private static long disputeWithoutSecond(FaultyCounters lab) {
+    long count = 0;
+    do {
+      lab.write("x", 1);
+      assertEquals(++count, lab.read(2));
+    } while (lab.report(2).chosenUpTo() % FaultyCounters.DIGEST_INSTANCES != 1);
+    lab.doubling.addAll(List.of(0, 1));
+    lab.write("x", 2);
+    lab.awaitCounts(count + 4, count + 4, count + 2);
+    lab.doubling.clear();
+    lab.cluster.node(1).control().local().checkpoint(lab.group).join();
+    lab.cluster.stop(1);
+    lab.write("x", FaultyCounters.DIGEST_INSTANCES);
+    Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
+    return count + 2 + FaultyCounters.DIGEST_INSTANCES;
+  }
+
+  private static void awaitRepair(FaultyCounters lab, int place) {
+    Wait.seconds(30).until(() -> lab.repairs(place) > 0);
+    lab.await(place, State.SERVING);
+  }
+
+  /** Lets the places 0 and 1 count 24, and place 2 count 12. */
+  private static void outvoteThird(FaultyCounters lab) {
+    lab.doubling.addAll(List.of(0, 1));
+    lab.write("x", 12);
+    lab.await(2, State.DISPUTED);
+    lab.awaitCounts(24, 24, 12);
+    lab.doubling.clear();
+  }
+
+  @Test
+  void aReplicaThatHasMissedTheDisputeAnswersNoQueryFromItsOwnState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      long right = disputeWithoutSecond(lab);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      awaitRepair(lab, 0);
+
+      lab.start(1);
+      Wait.seconds(30).until(() -> lab.cluster.node(1).groups().contains(lab.group));
+      assertEquals(right, lab.read(1));
+      awaitRepair(lab, 1);
+      lab.awaitCounts(right, right, right);
+    }
+  }
+
+  @Test
+  void aReplicaThatHasMissedTheDisputeGetsTheNamedStateWhileTheNamedNodeIsDown()
+      throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      long right = disputeWithoutSecond(lab);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      awaitRepair(lab, 0);
+      lab.cluster.stop(2);
+
+      lab.start(1);
+      awaitRepair(lab, 1);
+      assertEquals(right, lab.read(1));
+    }
+  }
+
+  @Test
+  void theOperatorNamesTheWrongNodeAndAtOnceTheRightOne() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      lab.awaitCounts(12, 12, 12);
+    }
+  }
+
+  @Test
+  void aNodeWhoseStateWasReplacedCannotBeNamed() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 2);
+
+      ControlResult refusal = lab.resolve(0, 2);
+      assertEquals(Status.CONFLICT, refusal.status());
+      assertTrue(refusal.detail().contains("has the state of node"), refusal.detail());
+      lab.awaitCounts(24, 24, 24);
+    }
+  }
+
+  /** The call arrives in each step of the transfer and the adoption of the wrong state. */
+  @Tag("extended")
+  @RepeatedTest(24)
+  void aCorrectionDuringTheTransferTakesEffectEverywhereOrIsRefused(RepetitionInfo steps)
+      throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      while (lab.report(2).fetching().isEmpty() && lab.report(2).state() != State.SERVING) {
+        VirtualBed.step();
+      }
+      for (int step = 1; step < steps.getCurrentRepetition(); step++) {
+        VirtualBed.step();
+      }
+
+      long count = lab.resolve(1, 2).status() == Status.OK ? 12 : 24;
+      for (int place = 0; place < 3; place++) {
+        lab.await(place, State.SERVING);
+      }
+      lab.awaitCounts(count, count, count);
+      for (int place = 0; place < 3; place++) {
+        assertTrue(lab.report(place).dispute().isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void aKeeperRestartsWithTheNamedStateThatItsLogNoLongerYields() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 2);
+
+      for (int place = 0; place < 3; place++) {
+        lab.restart(place);
+        lab.cluster.node(place).ready().join();
+      }
+      lab.awaitCounts(24, 24, 24);
+    }
+  }
+
+  @Test
+  void aNewMemberBeginsWithTheNamedStateAndNeedsNoRepair() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 2);
+
+      lab.start(3);
+      lab.cluster.node(3).ready().join();
+      lab.cluster.catalog(0).setReplicas("g", 4).join();
+      lab.await(3, State.SERVING);
+      Wait.seconds(30).until(() -> lab.report(3).membership().contains(lab.cluster.id(3)));
+      assertEquals(24, lab.read(3));
+      assertEquals(0, lab.repairs(3));
+    }
+  }
+
+  @Test
+  void withoutDifferentDigestsOnlyTheReplicaThatWaitsLosesItsState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.throwing.add(1);
+      lab.cluster.node(0).group("g").propose("bad".getBytes(UTF_8)).join();
+      lab.await(1, State.WAITING);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 1);
+      assertEquals(List.of(0L, 1L, 0L), List.of(lab.repairs(0), lab.repairs(1), lab.repairs(2)));
+    }
+  }
+}
