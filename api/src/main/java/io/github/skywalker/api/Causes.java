@@ -14,7 +14,11 @@ final class Causes {
       if (type.isInstance(cause)) {
         return true;
       }
-      cause = cause.getCause();
+      try {
+        cause = cause.getCause();
+      } catch (Throwable fault) { // The exception is user code, and now has no known cause.
+        return false;
+      }
     }
     return false;
   }

@@ -1,6 +1,5 @@
 package io.github.skywalker.api;
 
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
@@ -37,9 +36,10 @@ public record ControlResult(
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
+    String message = cause.getMessage();
     return of(
         cause instanceof NodeException refusal ? refusal.status() : Status.UNAVAILABLE,
-        Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getName()));
+        message == null || message.isEmpty() ? cause.getClass().getName() : message);
   }
 
   /** Whether the status is {@link Status#OK}. */

@@ -13,5 +13,8 @@ final class ControlResultTest {
     assertEquals(
         ControlResult.of(Status.UNAVAILABLE, "java.util.concurrent.TimeoutException"),
         ControlResult.ofFailure(new CompletionException(new TimeoutException())));
+    assertEquals(
+        "java.util.concurrent.TimeoutException",
+        ControlResult.ofFailure(new TimeoutException("")).detail());
   }
 }

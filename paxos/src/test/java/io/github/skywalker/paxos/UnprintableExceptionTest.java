@@ -27,43 +27,66 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A machine whose exception cannot be logged, because its message throws. */
+/** A machine whose exception cannot be logged, because its message or its cause throws. */
 @Tag("real-time")
 final class UnprintableExceptionTest {
   @TempDir Path directory;
 
+  private enum Flaw {
+    MESSAGE_THROWS,
+    MESSAGE_THROWS_ERROR,
+    MESSAGE_THROWS_CHECKED,
+    CAUSE_THROWS
+  }
+
   private static final class Unprintable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final boolean throwsError;
+    private final Flaw flaw;
 
-    Unprintable(boolean throwsError) {
-      this.throwsError = throwsError;
+    Unprintable(Flaw flaw) {
+      this.flaw = flaw;
     }
 
     @Override
     public String getMessage() {
-      if (throwsError) {
-        throw new NoClassDefFoundError("com/example/Formatter");
+      return switch (flaw) {
+        case MESSAGE_THROWS -> throw new IllegalStateException("no message");
+        case MESSAGE_THROWS_ERROR -> throw new NoClassDefFoundError("com/example/Formatter");
+        case MESSAGE_THROWS_CHECKED -> undeclared(new IOException("no message"));
+        case CAUSE_THROWS -> null;
+      };
+    }
+
+    @Override
+    public synchronized Throwable getCause() {
+      if (flaw == Flaw.CAUSE_THROWS) {
+        throw new IllegalStateException("no cause");
       }
-      throw new IllegalStateException("no message");
+      return null;
+    }
+
+    /** Throws a checked exception as Kotlin does. */
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> String undeclared(Throwable thrown) throws T {
+      throw (T) thrown;
     }
   }
 
   private static final class Failing implements StateMachine, StreamCheckpoint {
-    private final boolean throwsError;
+    private final Flaw flaw;
     volatile String failingCall;
 
-    Failing(String failingCall, boolean throwsError) {
+    Failing(String failingCall, Flaw flaw) {
       this.failingCall = failingCall;
-      this.throwsError = throwsError;
+      this.flaw = flaw;
     }
 
     private void enter(String call) {
       if (call.equals(failingCall)) {
-        throw new Unprintable(throwsError);
+        throw new Unprintable(flaw);
       }
     }
 
@@ -108,9 +131,9 @@ final class UnprintableExceptionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theCallerLearnsOfTheFailure(boolean throwsError) throws Exception {
-    try (Node node = start(new Failing("execute", throwsError))) {
+  @EnumSource
+  void theCallerLearnsOfTheFailure(Flaw flaw) throws Exception {
+    try (Node node = start(new Failing("execute", flaw))) {
       node.ready().join();
       ProposeResult result = node.propose(0, new byte[1]).join();
       assertEquals(Status.HALTED, result.status(), result.detail());
@@ -119,9 +142,14 @@ final class UnprintableExceptionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"capture, false", "write, true"})
-  void aCheckpointFailsAndTheNextOneIsTaken(String call, boolean throwsError) throws Exception {
-    Failing machine = new Failing(call, throwsError);
+  @CsvSource({
+    "capture, MESSAGE_THROWS",
+    "write, MESSAGE_THROWS_ERROR",
+    "write, MESSAGE_THROWS_CHECKED",
+    "write, CAUSE_THROWS"
+  })
+  void aCheckpointFailsAndTheNextOneIsTaken(String call, Flaw flaw) throws Exception {
+    Failing machine = new Failing(call, flaw);
     try (Node node = start(machine)) {
       node.ready().join();
       long instance = node.propose(0, new byte[1]).join().instance();

@@ -1,5 +1,6 @@
 package io.github.skywalker.util;
 
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Quotes the exceptions of the application in texts. Their messages may contain the commands of
@@ -63,17 +65,24 @@ public final class ExceptionText {
       String message = thrown.getLocalizedMessage();
       String whole = message == null ? name : name + ": " + message;
       return line(withMessages(truncate(whole, MAX_CHARACTERS, "...")));
-    } catch (RuntimeException | Error fault) {
+    } catch (Throwable fault) {
       return unprintable(thrown, fault);
     }
   }
 
-  /** Returns the whole message of an exception, or its class if it has none or it throws. */
+  /**
+   * Returns the whole message of an exception, or its class if it has none or it throws. A message
+   * that is only a path gets the class too.
+   */
   public static String rawMessage(Throwable thrown) {
     try {
       String message = thrown.getMessage();
-      return message == null || message.isEmpty() ? thrown.getClass().getName() : message;
-    } catch (RuntimeException | Error fault) {
+      if (message == null || message.isEmpty()) {
+        return thrown.getClass().getName();
+      }
+      boolean isOnlyPath = thrown instanceof FileSystemException file && file.getReason() == null;
+      return isOnlyPath ? thrown.getClass().getName() + ": " + message : message;
+    } catch (Throwable fault) {
       return unprintable(thrown, fault);
     }
   }
@@ -137,9 +146,27 @@ public final class ExceptionText {
     Throwable cause = thrown;
     while (cause != null && chain.size() < MAX_CAUSES) {
       chain.add(cause);
-      cause = cause.getCause();
+      cause = causeOf(cause);
     }
     return chain;
+  }
+
+  /** Returns the last exception of {@link #chainOf}. */
+  public static Throwable rootOf(Throwable thrown) {
+    List<Throwable> chain = chainOf(thrown);
+    return chain.get(chain.size() - 1);
+  }
+
+  /**
+   * Returns the cause of an exception; null if it has none, or if its {@code getCause} throws. A
+   * lack of memory in that call counts as the cause.
+   */
+  static @Nullable Throwable causeOf(Throwable thrown) {
+    try {
+      return thrown.getCause();
+    } catch (Throwable fault) {
+      return fault instanceof OutOfMemoryError ? fault : null;
+    }
   }
 
   /** Returns the quotation for a result of {@link #of}. */

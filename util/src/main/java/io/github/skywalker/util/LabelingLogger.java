@@ -101,9 +101,8 @@ public final class LabelingLogger {
     }
     try {
       PrintableCopy.log(thrown, printable -> print(level, text, printable));
-    } catch (RuntimeException | Error fault) {
-      // The copy calls getCause and getStackTrace, which may be user code. The caller must
-      // continue.
+    } catch (Throwable fault) {
+      // The copy calls getStackTrace, which may be user code. The caller must continue.
       print(level, text + " " + ExceptionText.unprintable(thrown, fault), null);
     }
   }

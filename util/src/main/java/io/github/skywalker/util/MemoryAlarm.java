@@ -95,7 +95,7 @@ public final class MemoryAlarm implements AutoCloseable {
         }
         return;
       }
-      cause = cause.getCause();
+      cause = ExceptionText.causeOf(cause);
     }
   }
 

@@ -18,7 +18,7 @@ final class PrintableCopy extends Exception {
     super(ExceptionText.of(original));
     copied.add(original);
     setStackTrace(original.getStackTrace());
-    Throwable cause = original.getCause();
+    Throwable cause = ExceptionText.causeOf(original);
     if (cause != null && !copied.contains(cause)) {
       initCause(new PrintableCopy(cause, copied));
     }
@@ -41,7 +41,7 @@ final class PrintableCopy extends Exception {
       logger.accept(thrown);
     } catch (OutOfMemoryError lack) {
       throw lack;
-    } catch (RuntimeException | Error unprintable) {
+    } catch (Throwable unprintable) {
       logger.accept(of(thrown));
     }
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.EOFException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -27,6 +28,15 @@ final class ExceptionTextTest {
           " with the message ",
           "\\",
           "\"");
+
+  @Test
+  void aMessageThatIsOnlyAPathBeginsWithItsClass() {
+    assertEquals(
+        "java.nio.file.NoSuchFileException: state",
+        ExceptionText.rawMessage(new NoSuchFileException("state")));
+    assertEquals(
+        "state: gone", ExceptionText.rawMessage(new NoSuchFileException("state", null, "gone")));
+  }
 
   @Test
   void aHiddenMessageStillNamesItsShortage() {

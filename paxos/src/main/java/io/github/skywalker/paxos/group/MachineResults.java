@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import com.google.common.base.Throwables;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
@@ -215,7 +214,7 @@ final class MachineResults implements ApplyListener {
                   options.id(),
                   reached,
                   machine,
-                  ExceptionText.of(Throwables.getRootCause(fault)),
+                  ExceptionText.of(ExceptionText.rootOf(fault)),
                   fault,
                   List.of())));
     } else {
