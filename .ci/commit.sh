@@ -11,7 +11,7 @@ commit="$(present_commit)"
 # Appends a failure to the open ones. Its line is a command that repeats it.
 record() { # arguments: command, description
   local build=
-  [[ "$1" == 'mvn '* ]] || build='mvn -DskipTests install && '
+  [[ "$1" == 'mvn '*' -am '* ]] || build='mvn -DskipTests install && '
   echo "$build$1 # $commit: $2" >> "$open_failures"
 }
 

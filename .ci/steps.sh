@@ -184,10 +184,17 @@ await_background() {
   background=()
 }
 
+# Ends the commands in the background with all their processes. A process that ignores SIGTERM for five seconds is killed.
 stop_background() {
-  local job
+  local job end=$((SECONDS + 5))
   for job in "${background[@]}"; do
     kill -- "-$job" 2> /dev/null || true # It may have ended.
+  done
+  for job in "${background[@]}"; do
+    while ((SECONDS < end)) && pgrep --pgroup "$job" --runstates D,R,S,T > /dev/null; do
+      sleep 0.1
+    done
+    kill -KILL -- "-$job" 2> /dev/null || true
     wait "$job" 2> /dev/null || true
   done
   background=()
@@ -213,4 +220,4 @@ finish() {
   [[ ! -s "$results/failed" ]] || exit 1
 }
 trap finish EXIT
-trap 'exit 130' HUP INT TERM
+trap 'fail "the run was interrupted"; exit 130' HUP INT TERM

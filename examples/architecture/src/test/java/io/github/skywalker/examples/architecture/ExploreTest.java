@@ -141,20 +141,37 @@ class ExploreTest {
 
   @Test
   void aJobThatIsTooLongDoesNotBeginAndTheOutputSaysHowToRunIt() throws Exception {
-    jobs("long/a|1200|-|touch ran");
+    jobs("long/a|1200|-|touch ran", "model/b|1|subject|true");
 
-    explore("10", 1);
+    explore("10 long model", 0);
 
     assertTrue(ci.output().contains(".ci/explore 26 '^long/a$'"), ci.output());
-    assertEquals(List.of(), ci.openFailures());
+    assertEquals(List.of(), ci.lines("ran"));
   }
 
   @Test
-  void theEndOfTheTimeStopsAJobWithItsProcessesAndIsNoFailure() throws Exception {
-    jobs("long/a|1|-|tail -f /dev/null & echo $! > child; wait");
+  void aClassThatSkipsAllItsTestsIsNamedAndIsNoFailure() throws Exception {
+    jobs("long/a|1|-|mvn -pl module -am package -Dtest=SkippedTest");
+    ci.write(
+        "module/target/skipped/SkippedTest.txt",
+        "Tests run: 2, Failures: 0, Errors: 0, Skipped: 2\n");
+    ci.write(
+        "bin/mvn",
+        "mkdir -p module/target/reports; cp -rT module/target/{skipped,reports/1-long-a}\n");
 
-    explore("0.05", 0);
+    explore("10", 0);
 
+    assertTrue(ci.output().contains("long/a has skipped all its tests"), ci.output());
+  }
+
+  @Test
+  void theEndOfTheTimeStopsAJobAlsoIfItsProcessesIgnoreSigterm() throws Exception {
+    jobs("long/a|1|-|(trap '' TERM; exec tail -f /dev/null) & echo $! > child; wait");
+
+    explore("0.05", 1);
+
+    assertTrue(ci.output().contains("FAILED: no job has ended"), ci.output());
+    assertEquals(List.of(), ci.openFailures());
     assertTrue(ci.output().contains("long/a had not ended when the time was up"), ci.output());
     Path workingDirectory = Path.of("/proc", ci.lines("child").get(0), "cwd");
     await().until(() -> !Files.exists(workingDirectory));

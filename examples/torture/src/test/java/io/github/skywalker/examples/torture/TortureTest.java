@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TortureTest {
 
   private static final int SECONDS = Integer.getInteger("seconds", 180);
-  private static final long SEED = Long.getLong("firstSeed", System.nanoTime() % 1_000_000);
+  private static final long SEED = Long.getLong("seed", System.nanoTime() % 1_000_000);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;

@@ -21,6 +21,9 @@ final class Explorer {
   /** The numbers of all seeds that have run, and of those that have failed. */
   record Counts(int seeds, int failed) {}
 
+  /** Further failures usually have the same cause. */
+  private static final int ENOUGH_FAILURES = 3;
+
   private static final int MAX_NOTE_LENGTH = 300;
 
   private final SeedDeadline simulator;
@@ -41,7 +44,9 @@ final class Explorer {
   Counts run(BooleanSupplier continues) throws InterruptedException, ExecutionException {
     Callable<Boolean> worker =
         () -> {
-          while (continues.getAsBoolean() && !simulator.isExhausted()) {
+          while (failed.get() < ENOUGH_FAILURES
+              && continues.getAsBoolean()
+              && !simulator.isExhausted()) {
             Seed seed = new Seed(first.scenario(), first.number() + begun.getAndIncrement());
             SimulatedRun.Result result = simulator.run(seed);
             if (result.failure() != null) {

@@ -305,7 +305,7 @@ class SlotMoveTest {
   @Test
   @Tag("extended")
   void crashesAndLateStepsLoseNothing() throws Exception {
-    long seed = Long.getLong("firstSeed", System.nanoTime() % 1_000_000);
+    long seed = Long.getLong("seed", System.nanoTime() % 1_000_000);
     Random random = new Random(seed);
     try (Replica model = new Replica(directory.resolve("model"), Replica.LARGE_CACHE)) {
       for (int i = 0; i < 150; i++) {
