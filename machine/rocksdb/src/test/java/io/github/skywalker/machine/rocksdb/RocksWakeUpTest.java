@@ -253,8 +253,10 @@ class RocksWakeUpTest {
     return nodes;
   }
 
-  private static void awaitRung(List<Node> nodes, String count) {
+  private static void awaitRung(List<Node> nodes, int group, String count) {
     for (Node node : nodes) {
+      // Until a node has opened its replica, another node answers its local queries.
+      Await.seconds(60).until(() -> node.groups().contains(group));
       TypedGroup<String, String, String> own = CODECS.on(node.group("a"));
       Await.seconds(60)
           .ignoreExceptionsInstanceOf(ExecutionException.class)
@@ -272,17 +274,17 @@ class RocksWakeUpTest {
       for (Node node : nodes) {
         node.ready().get();
       }
-      nodes.get(0).group("a").create("alarms", 3).get();
+      int id = nodes.get(0).group("a").create("alarms", 3).get();
       TypedGroup<String, String, String> group = CODECS.on(client.group("a"));
       assertEquals("set", group.propose("100").get());
       Throwable refusal = assertThrows(ExecutionException.class, () -> group.propose("").get());
       assertEquals(RefusedException.class, refusal.getCause().getClass());
-      awaitRung(nodes, "1");
+      awaitRung(nodes, id, "1");
 
       nodes.forEach(Node::close);
       nodes = start(addresses);
       assertEquals("set", group.withTimeout(Duration.ofMinutes(1)).propose("50").get());
-      awaitRung(nodes, "2");
+      awaitRung(nodes, id, "2");
       assertEquals(6, wakeUps.get());
     } finally {
       nodes.forEach(Node::close);
