@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * connections.
  */
 @ExtendWith(NoLeaks.class)
+@Tag("extended")
 @Tag("real-time")
 class BadFramesTest {
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the handshake: it determines the sender of each message, and refuses invalid identities.
  */
 @ExtendWith(NoLeaks.class)
+@Tag("extended")
 @Tag("real-time")
 class IdentityTest {
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests connections with valid certificates, with invalid ones and without any. */
 @ExtendWith(NoLeaks.class)
+@Tag("extended")
 @Tag("real-time")
 class TlsTest {
 
@@ -115,7 +116,6 @@ class TlsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("intruders")
-  @Tag("extended")
   void aClientWithAnInvalidCertificateIsRefusedBeforeItsMessageIsRead(
       String fault,
       TestAuthority by,
@@ -144,7 +144,6 @@ class TlsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("intruders")
-  @Tag("extended")
   void aServerWithAnInvalidCertificateReceivesNothing(
       String fault,
       TestAuthority by,
@@ -259,7 +258,6 @@ class TlsTest {
   }
 
   @Test
-  @Tag("extended")
   void newConnectionsUseNewFilesAndOpenOnesContinue() throws Exception {
     TlsFiles intruder =
         TlsFiles.read(

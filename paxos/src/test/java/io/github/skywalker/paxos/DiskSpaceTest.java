@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * long before the next regular checkpoint.
  */
 @VirtualTime
+@Tag("extended")
 final class DiskSpaceTest {
 
   private static final int SEGMENT_BYTES = 2 << 20;
@@ -324,7 +325,6 @@ final class DiskSpaceTest {
 
   /** This load does not wait, so a node pauses if one of its checkpoints is slow. */
   @Test
-  @Tag("extended")
   void nodesWithSmallDisksContinueUnderFullLoad() throws Exception {
     prepare(3);
     for (int node = 1; node <= 3; node++) {

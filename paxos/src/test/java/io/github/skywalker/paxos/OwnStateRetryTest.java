@@ -9,11 +9,13 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Some machines of a managed group throw at a command that another replica executes. Rule K2. */
 @VirtualTime
+@Tag("extended")
 final class OwnStateRetryTest {
   @TempDir Path directory;
 

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exception of a query reaches the caller as one bounded line. */
 @VirtualTime
+@Tag("extended")
 final class QueryExceptionsTest {
   private static final String MESSAGE = "one\ntwo\n".repeat(10_000);
 

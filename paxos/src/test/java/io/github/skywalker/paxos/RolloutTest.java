@@ -23,11 +23,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readiness and orderly stops, as an orchestrator uses them. Rules G24, G25, J9, J10. */
 @VirtualTime
+@Tag("extended")
 final class RolloutTest {
   @TempDir Path directory;
 

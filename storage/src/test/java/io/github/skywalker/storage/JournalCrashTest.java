@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.AssertionFailedError;
 
 /** Does random work on a log on a simulated disk, with a power failure at any call to the disk. */
+@Tag("extended")
 class JournalCrashTest {
 
   private static final int SEEDS = Integer.getInteger("journalSeeds", 300);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** New clusters that are made from the data directory of the last node. */
 @VirtualTime
+@Tag("extended")
 final class SurvivorTest {
 
   @TempDir Path directory;
@@ -79,7 +80,6 @@ final class SurvivorTest {
    * on a mastership.
    */
   @Test
-  @Tag("extended")
   void theNewClusterHasEverythingThatTheSurvivorHadExecuted() throws Exception {
     List<String> executed;
     try (TestCluster former = new TestCluster(directory, 3, 3).startFounders()) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests machines that emit and send, in a simulation and with {@link RecordingEffects}. */
 @ExtendWith(SilencedLogs.class)
+@Tag("extended")
 class EffectsTest {
 
   /** Emits an event at each call. */
@@ -98,7 +99,6 @@ class EffectsTest {
   }
 
   @Test
-  @Tag("extended")
   void managedGroupsExchangeMessagesAndReplies() {
     SimulationReport report =
         Simulation.run(1, small(directory -> new Greeter()).managed(true).groups(2).build());
@@ -257,7 +257,6 @@ class EffectsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("extended")
   void aStoredStateContinuesAfterAClose(boolean isManaged) {
     for (long seed = 2; seed < 4; seed++) {
       assertTrue(Simulation.run(seed, stored(true).managed(isManaged).build()).executions() > 0);
@@ -265,7 +264,6 @@ class EffectsTest {
   }
 
   @Test
-  @Tag("extended")
   void aStateThatIsDiscardedInPartIsFound() {
     SimulationOptions withCrashes = stored(false).faults(20).build();
     assertContains(

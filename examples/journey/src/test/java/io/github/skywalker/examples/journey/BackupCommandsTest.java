@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commands backup, restore and recover with servers in this process. */
+@Tag("extended")
 @Tag("real-time")
 class BackupCommandsTest {
 
@@ -126,7 +127,6 @@ class BackupCommandsTest {
   }
 
   @Test
-  @Tag("extended")
   void aRestoredClusterHasEveryKeyOfTheBackup() throws IOException {
     startFormerCluster();
     write("saved ");
@@ -170,7 +170,6 @@ class BackupCommandsTest {
   }
 
   @Test
-  @Tag("extended")
   void aRecoveredClusterHasEveryKeyOfTheSurvivor() throws IOException {
     startFormerCluster();
     write("first ");

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the program through its command line. */
+@Tag("extended")
 @Tag("real-time")
 class MainTest {
 
@@ -132,7 +133,6 @@ class MainTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  @Tag("extended")
   void aRunThatPassesLeavesItsDirectoryEmpty() throws Exception {
     Path beside = Files.createDirectory(directory.resolve("beside"));
     Path empty = Files.createDirectory(directory.resolve("empty"));
@@ -208,7 +208,6 @@ class MainTest {
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143"})
   @EnabledOnOs(OS.LINUX)
-  @Tag("extended")
   void aRunThatIsInterruptedKeepsTheDataOfItsNodesAndTheHistory(String signal, int code)
       throws Exception {
     assumeFalse(
@@ -247,7 +246,6 @@ class MainTest {
    */
   @Test
   @EnabledOnOs(OS.LINUX)
-  @Tag("extended")
   void aRunThatFailsKeepsTheDataOfItsNodesAndTheHistory() throws Exception {
     Path where = directory.resolve("run");
     try (Run run = new Run(2, where)) {
@@ -265,7 +263,6 @@ class MainTest {
   /** The test kills each new process of the node. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  @Tag("extended")
   void aRunEndsEarlyIfANodeKeepsCrashing() throws Exception {
     Path where = directory.resolve("run");
     try (Run run = new Run(600, where)) {

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * </ul>
  */
 @EnabledOnOs(OS.LINUX) // uses addresses 127.0.x.y, signals and /proc
+@Tag("extended")
 @Tag("real-time")
 class TortureTest {
 
@@ -73,7 +74,6 @@ class TortureTest {
   }
 
   @Test
-  @Tag("extended")
   void aClusterSurvivesAFewFaults() throws Exception {
     Results results =
         run(

@@ -41,6 +41,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /** Tests the reaction to each status with which RocksDB refuses a call. */
+@Tag("extended")
 @Tag("real-time")
 class RocksFilesTest {
 
@@ -207,7 +208,6 @@ class RocksFilesTest {
   }
 
   @Test
-  @Tag("extended")
   void aCheckpointDoesNotWaitForACompactionThatLacksSpace() throws Exception {
     withoutSpaceForACompaction(
         DELAYING_FILES,
@@ -225,7 +225,6 @@ class RocksFilesTest {
   }
 
   @Test
-  @Tag("extended")
   void withoutSpaceForACompactionAWriteWaitsUntilTheStop() throws Exception {
     withoutSpaceForACompaction(
         STOPPING_FILES,
@@ -240,7 +239,6 @@ class RocksFilesTest {
   }
 
   @Test
-  @Tag("extended")
   void aCompactionThatDoesNotFitRunsInSteps() throws Exception {
     try (SmallMount disk = SmallMount.at(directory, 256)) {
       writeLevel0(STOPPING_FILES);
@@ -290,7 +288,6 @@ class RocksFilesTest {
   }
 
   @Test
-  @Tag("extended")
   void aDurableFlushWaitsWhileTheDiskIsFull() throws Exception {
     try (SmallMount disk = SmallMount.at(directory, 160)) {
       RocksFiles db = open();

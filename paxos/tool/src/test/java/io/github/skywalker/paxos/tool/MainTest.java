@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command in this process, against real nodes with an admin port. */
+@Tag("extended")
 @Tag("real-time")
 class MainTest {
 
@@ -177,7 +178,6 @@ class MainTest {
   }
 
   @Test
-  @Tag("extended")
   void aDestructiveCommandSaysWhatItWillDoAndNeedsConsent() throws Exception {
     start(2);
     Member third = new Member(3, "127.0.0.1", FreePorts.find());
@@ -199,7 +199,6 @@ class MainTest {
   }
 
   @Test
-  @Tag("extended")
   void wrongArgumentsAndTokensAreExplained() throws Exception {
     start(1);
     expect(2, "add-member 4", "A member is written id=host:port");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests requests at their limits, and that a slow database delays no other connection. */
+@Tag("extended")
 @Tag("real-time")
 class LargeRequestsTest {
 
@@ -60,7 +61,6 @@ class LargeRequestsTest {
   }
 
   @Test
-  @Tag("extended")
   void aCommandMayHaveAMillionArguments() throws IOException {
     // The command needs about eight seconds of processor time, without the optimizing compiler.
     try (RawClient patient = new RawClient(server.address(), Duration.ofMinutes(3))) {

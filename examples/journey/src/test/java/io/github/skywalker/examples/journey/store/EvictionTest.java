@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limit for the size of the data. */
+@Tag("extended")
 class EvictionTest {
 
   private static final String VALUE = "v".repeat(100);
@@ -225,7 +226,6 @@ class EvictionTest {
   }
 
   /** The sum of the sizes is compared with zero, after the removal of each key by its name. */
-  @Tag("extended")
   @ParameterizedTest
   @CsvSource({
     "allkeys-lru, 1500, false",

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits and the isolation of scripts. */
+@Tag("extended")
 class ScriptsTest {
 
   @TempDir Path directory;
@@ -47,7 +48,6 @@ class ScriptsTest {
   }
 
   @ParameterizedTest
-  @Tag("extended")
   @ValueSource(
       strings = {
         "while true do pcall(function() while true do end end) end",
@@ -85,13 +85,11 @@ class ScriptsTest {
         "for i = 1, 100 do ARGV[i] = ('x'):rep(1e6) end",
         "('a'):rep(100):gsub('a', function() return ('x'):rep(1e6) end)"
       })
-  @Tag("extended")
   void memoryCountsWhileTheScriptCanReachIt(String script) {
     assertFails("allocated bytes", script);
   }
 
   @Test
-  @Tag("extended")
   void freedMemoryCountsAsSteps() {
     replica.version = MachineVersion.V2;
     assertEquals("200", eval("local n for i = 1, 200 do n = #('x'):rep(1e6) and i end return n"));
@@ -118,7 +116,6 @@ class ScriptsTest {
   }
 
   @Test
-  @Tag("extended")
   void anEndlessLoopEndsWithoutAnEffect() {
     assertFails("500000000 steps", "while true do redis.call('set', 'b', ('x'):rep(1e4)) end");
     assertEquals("0", replica.run("exists b"));
@@ -126,7 +123,6 @@ class ScriptsTest {
 
   /** Without their weights, endless loops of such writes take minutes. */
   @ParameterizedTest
-  @Tag("extended")
   @ValueSource(
       strings = {
         "for i = 1, 1.2e6 do redis.call('set', 'b', 1) redis.call('del', 'b') end",
@@ -154,7 +150,6 @@ class ScriptsTest {
 
   /** A log of that release must give the same state, so even the counts of steps must stay. */
   @Test
-  @Tag("extended")
   void scriptsOfVersion0HaveTheResultsOfRelease030() throws IOException {
     replica.version = MachineVersion.V0;
     for (String line : CommandGenerator.lines("scripts-0.3.0.txt")) {

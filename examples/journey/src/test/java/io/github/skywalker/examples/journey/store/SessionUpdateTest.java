@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the subscribers and the waiting moves that servers register in a group. */
+@Tag("extended")
 class SessionUpdateTest {
   private static final String PUBLISH = "return redis.call('publish', 'news', 'x')";
 
@@ -196,7 +197,6 @@ class SessionUpdateTest {
   }
 
   @Test
-  @Tag("extended")
   void aPatternThatTakesTooLongIsAnError() throws IOException {
     String pattern = "*" + "a".repeat(1000) + "b";
     replica.run("set " + "a".repeat(5000) + " 1");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves slots between two groups step by step, without nodes. */
+@Tag("extended")
 @Tag("real-time")
 class SlotMoveTest {
 
@@ -303,7 +304,6 @@ class SlotMoveTest {
 
   /** A crash can leave one value of the mover on its way, which is executed at any later time. */
   @Test
-  @Tag("extended")
   void crashesAndLateStepsLoseNothing() throws Exception {
     long seed = Long.getLong("seed", System.nanoTime() % 1_000_000);
     Random random = new Random(seed);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks ZooKeeper's guarantees on three servers. {@code FaultTest} adds failures. */
+@Tag("extended")
 @Tag("real-time")
 class GuaranteesTest {
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shell with a server. */
+@Tag("extended")
 @Tag("real-time")
 class ShellTest {
 

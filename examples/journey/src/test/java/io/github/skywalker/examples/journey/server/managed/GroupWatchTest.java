@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests the delivery of events and the order of tracked reads, with a replica that the test drives.
  */
+@Tag("extended")
 @Tag("real-time")
 class GroupWatchTest {
 
