@@ -89,8 +89,9 @@ public final class Disputes {
           "a decision needs a running replica with a data directory in format 4 or later. Finalize"
               + " the upgrade, or use another node");
     }
+    Decision atCall = life.view().dispute().decision();
     return ask()
-        .thenComposeAsync(answers -> consider(node, answers, files), context.loop())
+        .thenComposeAsync(answers -> consider(node, atCall, answers, files), context.loop())
         .thenApplyAsync(result -> result, context.callbacks());
   }
 
@@ -111,14 +112,18 @@ public final class Disputes {
 
   /**
    * A replica that the last decision has overruled may lose its state at any moment. So the dispute
-   * is opened again first, which stops all transfers, and a second survey counts.
+   * is opened again first, which stops all transfers, and a second survey counts. Only a call that
+   * began after that decision corrects it. Otherwise overlapping calls would never end the dispute.
    */
   private CompletableFuture<ControlResult> consider(
-      int node, SortedMap<Integer, MachinesTold> answers, GroupCheckpoints files) {
+      int node, Decision atCall, SortedMap<Integer, MachinesTold> answers, GroupCheckpoints files) {
     Decision last = life.view().dispute().decision();
     MachinesTold named = answers.get(node);
     if (named == null || !mayLoseState(node, named, last)) {
       return decide(node, answers, files);
+    }
+    if (last.supersedes(atCall)) {
+      return announce(node, files);
     }
     life.step(new LifeEvent.DisputeLearned(last, Evidence.UNKNOWN));
     return ask().thenComposeAsync(again -> correct(node, last, again, files), context.loop());
