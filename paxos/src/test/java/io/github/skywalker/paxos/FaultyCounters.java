@@ -24,14 +24,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Three managed nodes, a place for a fourth, a client, and a group of counters with faults at
+ * Three managed nodes, places for further ones, a client, and a group of counters with faults at
  * chosen places.
  */
 final class FaultyCounters implements AutoCloseable {
   static final int DIGEST_INSTANCES = 10;
+  private static final int PLACES = 7;
 
   /** The places whose machines throw at the command "bad". */
   final Set<Integer> throwing = new HashSet<>();
+
+  /** The places whose machines throw when they load a checkpoint. */
+  final Set<Integer> unloading = new HashSet<>();
 
   /** The places whose machines count each command twice. */
   final Set<Integer> doubling = new HashSet<>();
@@ -40,7 +44,8 @@ final class FaultyCounters implements AutoCloseable {
   final VirtualClient client;
   final int group;
   private final int keptInstances;
-  private final Counter[] machines = new Counter[4];
+  private final Counter[] machines = new Counter[PLACES];
+  private final boolean isEphemeral;
 
   private final class Counter implements QueryMachine, StreamCheckpoint {
     private final int place;
@@ -83,6 +88,9 @@ final class FaultyCounters implements AutoCloseable {
 
     @Override
     public void restoreStream(DataInputStream in) throws IOException {
+      if (unloading.contains(place)) {
+        throw new IllegalStateException("an unknown layout");
+      }
       count = in.readLong();
     }
   }
@@ -92,8 +100,22 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   FaultyCounters(Path directory, int keptInstances) throws IOException {
+    this(directory, keptInstances, false);
+  }
+
+  /** Starts ephemeral nodes. Place 0 has a world whose messages a test can lose. */
+  static FaultyCounters ephemeral(Path directory) throws IOException {
+    return new FaultyCounters(directory, 5, true);
+  }
+
+  private FaultyCounters(Path directory, int keptInstances, boolean isEphemeral)
+      throws IOException {
     this.keptInstances = keptInstances;
-    cluster = new ManagedCluster(directory, 4);
+    this.isEphemeral = isEphemeral;
+    cluster = new ManagedCluster(directory, PLACES);
+    if (isEphemeral) {
+      cluster.worlds.put(0, new HookedWorld());
+    }
     for (int place = 0; place < 3; place++) {
       start(place);
     }
@@ -108,6 +130,8 @@ final class FaultyCounters implements AutoCloseable {
     cluster.managedOptions =
         managed ->
             managed
+                .ephemeral(isEphemeral)
+                .join(joinAddresses(place))
                 .replaceAfter(Duration.ofSeconds(20))
                 .groupType(
                     "counter",
@@ -121,6 +145,13 @@ final class FaultyCounters implements AutoCloseable {
                           .keptInstances(keptInstances);
                     });
     cluster.start(place);
+  }
+
+  /** A later ephemeral node must find the cluster when its founders have gone. */
+  private String[] joinAddresses(int place) {
+    return IntStream.range(0, isEphemeral ? Math.max(3, place) : 3)
+        .mapToObj(cluster::address)
+        .toArray(String[]::new);
   }
 
   void restart(int place) throws IOException {

@@ -48,9 +48,6 @@ final class Handover {
    */
   boolean ask(Event.Retire request, boolean mayRetire, Voters voters, long now) {
     ProposeCallback caller = request.caller();
-    if (released && mayRetire) { // Or it would refuse all others until its deadline.
-      end(Status.TIMEOUT, "the successor has not answered, and this node is master again");
-    }
     if (asked != null) {
       answer(caller, Status.CONFLICT, "another hand-over is in progress");
     } else if (!mayRetire) {
@@ -156,6 +153,11 @@ final class Handover {
     if (!released) {
       end(Status.NOT_MASTER, why);
     }
+  }
+
+  /** This node is prepared in a new ballot, so a hand-over that still waits has failed. */
+  void elected() {
+    end(Status.TIMEOUT, "the successor has not answered, and this node is master again");
   }
 
   /** Ends the hand-over without a successor, and answers the user. */

@@ -356,6 +356,7 @@ final class Proposer {
     become(Phase.PREPARED);
     phase1 = null;
     electionTimer.succeeded();
+    handover.elected();
     entryQueues.clear();
     Phase2 begun = begin(present, now);
     phase2 = begun;

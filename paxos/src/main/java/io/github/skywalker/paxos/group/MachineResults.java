@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
@@ -44,6 +45,7 @@ final class MachineResults implements ApplyListener {
   private final GroupOptions options;
   private final ReplicaStatus status;
   private final Shortages shortages;
+  private final boolean isEphemeral;
   private final Predicate<Membership> canFetchState;
   private final Supplier<Applier> applier;
   private final Consumer<Event> core;
@@ -74,6 +76,8 @@ final class MachineResults implements ApplyListener {
       Supplier<Applier> applier,
       Consumer<Event> core) {
     this.options = options;
+    this.isEphemeral =
+        services.resources().options().managed().filter(ManagedOptions::ephemeral).isPresent();
     this.status = status;
     this.shortages = services.peers().shortages();
     this.canFetchState = services::canFetchState;
@@ -206,20 +210,26 @@ final class MachineResults implements ApplyListener {
     }
     // Without a state to fetch, new machines begin as at a start. Rule H2.
     if (fault != null && (Captures.concernsState(fault) || ProcessShortage.isCauseOf(fault))) {
-      long reached = Math.min(instance, applier.get().reachedUpTo());
-      int machine = options.machines().get(0).machineId();
-      life.stepAtOnce(
-          new LifeEvent.StateUnavailable(
-              new MachineFailure(
-                  options.id(),
-                  reached,
-                  machine,
-                  ExceptionText.of(ExceptionText.rootOf(fault)),
-                  fault,
-                  List.of())));
+      waitAt(Math.min(instance, applier.get().reachedUpTo()), fault);
+    } else if (fault != null && isEphemeral && applier.get().isLoading()) { // Rule G26.
+      waitAt(instance, fault);
     } else {
       life.post(new LifeEvent.ApplyFailed(why));
     }
+  }
+
+  /** Lets the replica keep its vote, until new machines have reached an instance. */
+  private void waitAt(long instance, Throwable fault) {
+    int machine = options.machines().get(0).machineId();
+    life.stepAtOnce(
+        new LifeEvent.StateUnavailable(
+            new MachineFailure(
+                options.id(),
+                instance,
+                machine,
+                ExceptionText.of(ExceptionText.rootOf(fault)),
+                fault,
+                List.of())));
   }
 
   @Override

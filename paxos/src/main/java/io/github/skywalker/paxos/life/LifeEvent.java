@@ -56,7 +56,8 @@ public sealed interface LifeEvent {
   }
 
   /**
-   * The process lacks open files, memory or permissions for the state, outside a command.
+   * The process lacks open files, memory or permissions for the state, outside a command. On an
+   * ephemeral node, also a machine that throws while it loads a checkpoint.
    *
    * @param failure has the instance that new machines must reach
    */

@@ -25,6 +25,8 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     /** The cluster removes members without a replacement. */
     SHRINK,
 
+    /** A member whose disk ends with its node gives up its place. Rule G26. */
+    LEAVE,
     /** A node deletes a replica that is no member, or a witness deletes values. */
     DELETE,
 
@@ -35,7 +37,20 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     REMOVE,
 
     /** An operator asks whether a member may stop. */
-    STOP
+    STOP;
+
+    /**
+     * Returns the kind of a change of the members.
+     *
+     * @param isOfClosingNode whether it removes a node that drains itself
+     * @param addsState whether it adds a full member
+     */
+    public static Step ofMove(boolean isOfClosingNode, boolean addsState) {
+      if (isOfClosingNode) {
+        return LEAVE;
+      }
+      return addsState ? MOVE : SHRINK;
+    }
   }
 
   /** The reasons to refuse a step. */
@@ -86,13 +101,14 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     if (leaving.isEmpty()) {
       return Optional.empty();
     }
-    if ((step == Step.MOVE || step == Step.SHRINK || step == Step.STOP) && !keepsMajority(step)) {
+    if (needsMajority(step) && !keepsMajority(step)) {
       return Optional.of(Reason.NO_MAJORITY);
     }
-    if (leaving.stream().anyMatch(copy -> isDisputed(copy, isAutomatic))) {
+    boolean canStay = step != Step.LEAVE;
+    if (canStay && leaving.stream().anyMatch(copy -> isDisputed(copy, isAutomatic))) {
       return Optional.of(Reason.DISPUTE);
     }
-    if (isAutomatic && leaving.stream().anyMatch(this::waitsAlone)) {
+    if (canStay && isAutomatic && leaving.stream().anyMatch(this::waitsAlone)) {
       return Optional.of(Reason.WAIT);
     }
     if (!needsHeir(step)) {
@@ -121,6 +137,13 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     return reason.problem + (causes.isEmpty() ? "" : " (" + causes + ")") + ". " + reason.advice;
   }
 
+  private static boolean needsMajority(Step step) {
+    return switch (step) {
+      case MOVE, SHRINK, LEAVE, STOP -> true;
+      case DELETE, MAKE_ROOM, REMOVE -> false;
+    };
+  }
+
   /** A stopped node stays a member. */
   private boolean keepsMajority(Step step) {
     int members = remaining.size() + (step == Step.STOP ? leaving.size() : 0);
@@ -146,7 +169,7 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
 
   private boolean needsHeir(Step step) {
     return switch (step) {
-      case MOVE, SHRINK, DELETE, MAKE_ROOM -> true;
+      case MOVE, SHRINK, LEAVE, DELETE, MAKE_ROOM -> true;
       case STOP -> leaving.stream().anyMatch(Remainder::isFull);
       // The operator decides about members that are down.
       case REMOVE ->
@@ -160,7 +183,7 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     if (step == Step.STOP && !copy.votes()) {
       return false;
     }
-    if (leaving.stream().anyMatch(Copy::isIntact)) {
+    if (step != Step.LEAVE && leaving.stream().anyMatch(Copy::isIntact)) {
       return copy.isIntact();
     }
     // Members whose machines have all stopped can be restarted in turn.
@@ -172,7 +195,7 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     return switch (step) {
       case MAKE_ROOM -> lacksOne;
       case SHRINK -> lacksOne && leaving.stream().anyMatch(Copy::isIntact);
-      case MOVE, DELETE, REMOVE, STOP -> false;
+      case MOVE, LEAVE, DELETE, REMOVE, STOP -> false;
     };
   }
 

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.controllers.replicas.LocalReplicas;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a new node unready until the groups that lack a member have got one. Otherwise a rollout
- * would stop a further member of them. Rule J9.
+ * would stop a further member of them. An ephemeral node also waits for its {@link Trials}, and
+ * until it could take over from a node that closes. Rules J9, J13.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -45,6 +47,7 @@ final class Arrival {
   private final Tasks tasks;
   private final CatalogAccess catalog;
   private final Executor background;
+  private final Trials trials;
   private final boolean isEphemeral;
   private final long settlingNanos;
 
@@ -60,7 +63,8 @@ final class Arrival {
       JoinedCluster cluster,
       ClusterView view,
       Tasks tasks,
-      CatalogAccess catalog) {
+      CatalogAccess catalog,
+      LocalReplicas replicas) {
     this.cluster = cluster;
     this.view = view;
     this.tasks = tasks;
@@ -68,6 +72,7 @@ final class Arrival {
     this.background = resources.loops().background();
     this.isEphemeral = resources.options().managed().orElseThrow().ephemeral();
     this.settlingNanos = SETTLING_LEASES * resources.options().lease().toNanos();
+    this.trials = new Trials(view, replicas, tasks, settlingNanos);
   }
 
   /** An ephemeral node is new at each start, because it has given up its replicas. */
@@ -92,7 +97,7 @@ final class Arrival {
             waitingSince = now;
           });
     } else if (isPending()) {
-      awaitGroups(now);
+      await(now);
     } else if (cluster.isNew()) {
       tasks.run(
           Tasks.ARRIVAL,
@@ -101,7 +106,22 @@ final class Arrival {
     }
   }
 
-  private void awaitGroups(long now) {
+  private void await(long now) {
+    boolean hasMachines = isEphemeral && !view.isWitness(view.self());
+    String ofTrials = hasMachines ? trials.check(hasSettled(now), now) : null;
+    String obstacle = ofTrials != null ? ofTrials : findAwaitedGroup(now);
+    if (obstacle == null) {
+      phase = Phase.COMPLETE;
+    } else {
+      reason = obstacle;
+    }
+  }
+
+  private boolean hasSettled(long now) {
+    return now - waitingSince >= settlingNanos;
+  }
+
+  private @Nullable String findAwaitedGroup(long now) {
     while (!lacking.isEmpty() && !isAwaited(view.catalog().group(lacking.element()), now)) {
       lacking.remove();
     }
@@ -110,17 +130,31 @@ final class Arrival {
           .filter(row -> isAwaited(row, now))
           .forEach(row -> lacking.add(row.getId()));
     }
-    if (lacking.isEmpty()) {
-      phase = Phase.COMPLETE;
-      return;
+    return lacking.isEmpty() ? null : describe(lacking.element());
+  }
+
+  private String describe(int group) {
+    CatalogGroup row = view.catalog().group(group);
+    String prefix = "this node is new, and groups such as " + group;
+    if (view.catalog().isPaused()) {
+      return prefix + " cannot move to it. Moves are paused; run \"skywalker resume-moves\"";
+    } else if (row != null && isDisputed(row)) {
+      return prefix
+          + " are in dispute, so the next node that closes could end the only right state."
+          + " See \"skywalker dispute\", and decide with \"skywalker resolve-dispute\"";
     }
-    reason =
-        "this node is new, and groups such as "
-            + lacking.element()
-            + " still lack a member. "
-            + (view.catalog().isPaused()
-                ? "Moves are paused; run \"skywalker resume-moves\""
-                : "\"skywalker moves\" shows the copies, and \"skywalker status\" their obstacles");
+    return prefix
+        + " still lack a member. \"skywalker moves\" shows the copies, and \"skywalker status\""
+        + " their obstacles";
+  }
+
+  private boolean isDisputed(CatalogGroup row) {
+    return view.copies(row).stream().anyMatch(copy -> copy.condition() == StateCondition.DISPUTED);
+  }
+
+  /** Whether the state of a member would end with its node, if that closed now. */
+  private boolean cannotTakeOver(CatalogGroup row) {
+    return isEphemeral && (view.catalog().isPaused() || isDisputed(row));
   }
 
   private boolean isAwaited(@Nullable CatalogGroup row, long now) {
@@ -130,8 +164,8 @@ final class Arrival {
     boolean isIncomplete =
         row.getMembersList().contains(view.self())
             ? hasMissedItsEntry(row) || isAboutToShrink(row)
-            : lacksMember(row);
-    return isIncomplete && (now - waitingSince < settlingNanos || !isBroken(row));
+            : lacksMember(row) || cannotTakeOver(row);
+    return isIncomplete && (!hasSettled(now) || !isBroken(row));
   }
 
   /** A new member votes only when it has executed the change that adds it. */

@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -114,8 +115,20 @@ final class ManagedHealth implements HealthCheck.Managed {
     CatalogGroup row = view.catalog().group(group.id());
     return group.id() == Catalog.GROUP
         || row == null
-        || !row.getMembersList().contains(view.self())
-        || !group.membership().contains(view.self());
+        || !(isMember(row, group) || showsFaultyRelease(group));
+  }
+
+  private boolean isMember(CatalogGroup row, ReadOnlyGroup group) {
+    return row.getMembersList().contains(view.self()) && group.membership().contains(view.self());
+  }
+
+  /** A rollout must not count on an ephemeral node whose copy of a group waits. Rule G27. */
+  private boolean showsFaultyRelease(ReadOnlyGroup group) {
+    if (!group.life().isWaiting() || group.life().failsOnMajority()) {
+      return false;
+    }
+    CatalogNode self = view.catalog().node(view.self());
+    return self != null && self.getEphemeral();
   }
 
   @Override

@@ -135,7 +135,7 @@ public final class ManagedNode {
             access,
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
-    Arrival arrival = new Arrival(resources, cluster, view, tasks, access);
+    Arrival arrival = new Arrival(resources, cluster, view, tasks, access, replicas);
     this.drain = new SelfDrain(resources, view, newcomers);
     RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view);
     ManagedParts parts =

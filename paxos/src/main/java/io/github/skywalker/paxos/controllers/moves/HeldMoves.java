@@ -72,19 +72,20 @@ final class HeldMoves {
       } else if (group.hasMove() || members.stream().anyMatch(Copy::isImpaired)) {
         members.forEach(
             copy -> watched.put(new Replica(copy.node(), group.getId()), copy.condition()));
+        int target = group.getMove().getTo();
+        watched.put(
+            new Replica(target, group.getId()), view.copy(target, group.getId()).condition());
         whyHeld(group, members, leaving).ifPresent(why -> found.put(group.getId(), why));
       }
     }
     warnings = found;
   }
 
-  private static Optional<String> whyHeld(
-      CatalogGroup group, List<Copy> members, Set<Integer> leaving) {
+  private Optional<String> whyHeld(CatalogGroup group, List<Copy> members, Set<Integer> leaving) {
     if (group.hasMove()) {
       return Optional.empty();
     }
     boolean shrinks = group.getId() != Catalog.GROUP && members.size() > group.getReplicas();
-    Remainder.Step step = shrinks ? Remainder.Step.SHRINK : Remainder.Step.MOVE;
     List<Copy> anyTarget = shrinks ? List.of() : List.of(new Copy(0, true, StateCondition.INTACT));
     List<Optional<String>> obstacles =
         members.stream()
@@ -95,7 +96,7 @@ final class HeldMoves {
             .map(
                 node ->
                     Remainder.ofPlan(members, List.of(node), anyTarget)
-                        .obstacle(step)
+                        .obstacle(Remainder.Step.ofMove(view.drainsItself(node), !shrinks))
                         .map(Remainder.ofPlan(members, List.of(node), List.of())::explain)
                         .map(why -> "the replica on node " + node + " stays, because " + why))
             .toList();

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the moves of the groups that this node leads, and reports their memberships to the
- * catalog. Rules G1, G2, W7.
+ * catalog. Rules G1, G2, G26, W7.
  *
  * <p>Thread: management loop.
  */
@@ -137,6 +137,8 @@ public final class Mover {
         && !goal.isExecuted
         && move.getGroup() != Catalog.GROUP
         && !view.isWitness(move.getTo())
+        && !view.drainsItself(move.getFrom()) // Rule G26.
+        && !view.hasVanished(move.getFrom())
         && view.hasFormat4();
   }
 
@@ -245,9 +247,16 @@ public final class Mover {
     return row != null && row.getMove().equals(move) && view.allows(row, move);
   }
 
-  /** Whether a group has witnesses, and no other full member votes. */
+  /**
+   * Whether no other member would stay master. One that waits hands back to a member that executes
+   * (Rule H6), and a witness never leads.
+   */
   private boolean isOnlyCandidate(Group group, Membership membership) {
     MemberRoles roles = view.rolesOf(membership);
+    if (view.drainsItself(view.self())) {
+      return roles.fullExcept(view.self()).stream()
+          .noneMatch(node -> view.executes(node, group.id()));
+    }
     return roles.hasWitness()
         && roles.fullExcept(view.self()).stream()
             .noneMatch(node -> view.replica(node, group.id()).isVoting());

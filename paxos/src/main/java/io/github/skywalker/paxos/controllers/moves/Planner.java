@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.Breaks;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
@@ -243,6 +244,7 @@ public final class Planner {
               || hasLostTarget(group, targets)
               || comesTooLate(group, siteOf)
               || versions.isTooOld(group.getMove().getTo(), group)
+              || hasUselessTarget(group, siteOf)
               || !view.allows(group, group.getMove())
               || !view.hasMajority(group))) {
         plan.addCancelled(group.getMove());
@@ -254,7 +256,8 @@ public final class Planner {
               groups,
               this::canChange,
               new HeardVotes(),
-              timeouts.alsoAvoiding(this::isTooOld),
+              timeouts.alsoAvoiding(
+                  (group, node) -> isTooOld(group, node) || avoidsWaiter(group, node, siteOf)),
               maxMovesPerNode)
           .stream()
           .limit(MAX_MOVES)
@@ -284,6 +287,35 @@ public final class Planner {
     return group.getMove().getTo() != 0
         && Placement.mustShrink(
             group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
+  }
+
+  /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */
+  private boolean hasUselessTarget(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    CatalogMove move = group.getMove();
+    Placement.Site from = sites.get(move.getFrom());
+    return waitsAlone(group, move.getTo())
+        && !(losesVote(group, sites) && from != null && from.isLeaving());
+  }
+
+  private boolean avoidsWaiter(int group, int node, Map<Integer, Placement.Site> sites) {
+    CatalogGroup row = view.catalog().group(group);
+    boolean avoids = row != null && waitsAlone(row, node) && !losesVote(row, sites);
+    isIncomplete |= avoids; // No change of the catalog tells when the wait ends.
+    return avoids;
+  }
+
+  /** Whether the replica on a node waits at a command, while a member works. */
+  private boolean waitsAlone(CatalogGroup group, int node) {
+    return view.copy(node, group.getId()).condition() == StateCondition.WAITING
+        && view.copies(group).stream().anyMatch(Copy::isIntact);
+  }
+
+  /** Whether a member that must be replaced is down, or closes. */
+  private static boolean losesVote(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    return group.getMembersList().stream()
+        .map(sites::get)
+        .anyMatch(
+            site -> site != null && site.isLeaving() && (!site.isUp() || site.drainsItself()));
   }
 
   private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {

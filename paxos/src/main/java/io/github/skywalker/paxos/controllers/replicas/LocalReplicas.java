@@ -77,6 +77,11 @@ public final class LocalReplicas {
   private final Set<Integer> unopenable = ConcurrentHashMap.newKeySet();
 
   /**
+   * The groups that this node keeps open although the catalog may not want them here. Thread: any.
+   */
+  private final Set<Integer> followed = ConcurrentHashMap.newKeySet();
+
+  /**
    * Creates the replicas of a node.
    *
    * @param listen adds the listeners of the managed layer to the options of a group
@@ -142,6 +147,22 @@ public final class LocalReplicas {
     return Stream.concat(opening.stream(), ids.stream()).noneMatch(this::awaitsOpening);
   }
 
+  /** Opens a group, if necessary as a follower, and keeps it until {@link #release}. Rule J13. */
+  public void follow(int id) {
+    followed.add(id);
+    unsettled.changed(id);
+  }
+
+  /** Leaves it to the catalog again whether this node has a replica of a group. */
+  public void release(int id) {
+    followed.remove(id);
+    unsettled.changed(id);
+  }
+
+  private boolean wants(CatalogGroup row) {
+    return CatalogState.holds(row, view.self()) || followed.contains(row.getId());
+  }
+
   private boolean awaitsOpening(int id) {
     return view.local(id) == null
         && view.catalog().own().contains(id)
@@ -161,12 +182,10 @@ public final class LocalReplicas {
     } else if (row == null) {
       return state.isManaged(id) && groups.contains(id);
     } else if (group == null) {
-      return CatalogState.holds(row, view.self())
-          || groups.contains(id)
-          || row.getFailedList().contains(view.self());
+      return wants(row) || groups.contains(id) || row.getFailedList().contains(view.self());
     }
     return id == Catalog.GROUP
-        || !CatalogState.holds(row, view.self())
+        || !wants(row)
         || row.hasMove()
         || row.getFormerCount() > 0
         || group.view().membership().version() > row.getVersion()
@@ -196,9 +215,7 @@ public final class LocalReplicas {
           () -> removeTooOld(id));
     } else if (row != null && hasEnded(id) && isReplaced(row)) {
       tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
-    } else if (row != null
-        && group == null
-        && (CatalogState.holds(row, view.self()) || groups.contains(id))) {
+    } else if (row != null && group == null && (wants(row) || groups.contains(id))) {
       tasks.run(
           id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
 
@@ -251,7 +268,7 @@ public final class LocalReplicas {
 
   /** Whether the members have chosen a value after the change that has removed this node. */
   private boolean isReplaced(CatalogGroup row) {
-    return !CatalogState.holds(row, view.self())
+    return !wants(row)
         && row.getMembersList().stream()
             .map(node -> view.replica(node, row.getId()))
             .anyMatch(replica -> replica.isVoting() && replica.chosenUpTo() > row.getVersion());
@@ -311,7 +328,7 @@ public final class LocalReplicas {
   private boolean isSurplus(CatalogGroup row, GroupView replica) {
     int self = view.self();
     return row.getId() != Catalog.GROUP
-        && !CatalogState.holds(row, self)
+        && !wants(row)
         && !replica.membership().contains(self)
         && !replica.needs(self);
   }

@@ -247,15 +247,22 @@ public final class CatalogState {
     return groupsByType.getOrDefault(type, Set.of()).size();
   }
 
-  /** See {@link Catalog#namesOf}. */
-  public List<String> namesOf(String type) {
+  /** Returns the types that have groups, in the order of their names. */
+  public List<String> types() {
+    return groupsByType.keySet().stream().filter(type -> !type.isEmpty()).sorted().toList();
+  }
+
+  /** Returns the groups of a type, in no order. */
+  public Stream<CatalogGroup> groupsOf(String type) {
     return groupsByType.getOrDefault(type, Set.of()).stream()
         .filter(id -> id != Catalog.GROUP)
         .map(groups::get)
-        .filter(Objects::nonNull)
-        .map(CatalogGroup::getName)
-        .sorted()
-        .toList();
+        .filter(Objects::nonNull);
+  }
+
+  /** See {@link Catalog#namesOf}. */
+  public List<String> namesOf(String type) {
+    return groupsOf(type).map(CatalogGroup::getName).sorted().toList();
   }
 
   public Set<Integer> own() {

@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.Remainder;
+import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.MemberRoles;
@@ -127,9 +128,21 @@ public final class ClusterView {
 
   /** A witness does not replace the state of a full member. */
   public Remainder.Step stepOf(CatalogMove move) {
-    return move.getTo() == 0 || isWitness(move.getTo())
-        ? Remainder.Step.SHRINK
-        : Remainder.Step.MOVE;
+    return Remainder.Step.ofMove(
+        Members.removedBy(move).stream().anyMatch(this::drainsItself),
+        move.getTo() != 0 && !isWitness(move.getTo()));
+  }
+
+  /** Whether a node is closing or has closed, and its disk ends with it. Rule G25. */
+  public boolean drainsItself(int node) {
+    CatalogNode row = catalog().node(node);
+    return row != null && Placement.Site.drainsItself(row.getDeparture());
+  }
+
+  /** Whether a node is ephemeral and down. */
+  public boolean hasVanished(int node) {
+    CatalogNode row = catalog().node(node);
+    return row != null && row.getEphemeral() && !isUp(node);
   }
 
   /** Returns the votes and states of the members of a group. */

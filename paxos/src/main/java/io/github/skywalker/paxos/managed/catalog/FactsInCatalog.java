@@ -20,8 +20,7 @@ public record FactsInCatalog(ClusterView view) implements CatalogFacts {
   @Override
   public boolean hasLostState(int node, boolean isMember) {
     CatalogNode row = view.catalog().node(node);
-    return row != null
-        && (row.getState() == CatalogNode.State.LOST || (row.getEphemeral() && !view.isUp(node)));
+    return row != null && (row.getState() == CatalogNode.State.LOST || view.hasVanished(node));
   }
 
   @Override

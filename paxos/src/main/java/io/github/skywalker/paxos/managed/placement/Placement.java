@@ -100,8 +100,14 @@ public final class Placement implements Balance.Moves {
     }
 
     /** Whether the node is closing, and its disk ends with it. Rule G25. */
-    boolean drainsItself() {
-      return departure == CatalogNode.Departure.LEAVING || isOverdue();
+    public boolean drainsItself() {
+      return drainsItself(departure);
+    }
+
+    /** Like {@link #drainsItself()}. */
+    public static boolean drainsItself(CatalogNode.Departure departure) {
+      return departure == CatalogNode.Departure.LEAVING
+          || departure == CatalogNode.Departure.OVERDUE;
     }
 
     boolean isOverdue() {
@@ -559,7 +565,8 @@ public final class Placement implements Balance.Moves {
         Comparator.<Spot, Boolean>comparing(
                 spot ->
                     spread.leaves(replaced)
-                        && setbacks.hasTimedOut(spread.group.getId(), spot.site.id))
+                        && (setbacks.hasTimedOut(spread.group.getId(), spot.site.id)
+                            || spread.waitsOn(spot)))
             .thenComparingInt(spot -> spread.in(spot.site.zone));
     List<Spot> candidates =
         spots.values().stream()

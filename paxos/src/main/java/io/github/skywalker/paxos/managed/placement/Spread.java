@@ -95,13 +95,21 @@ final class Spread {
     if (isWhole) {
       return true; // A plan asks for each pair of a group and a node.
     }
-    boolean shrinks = added.stream().allMatch(spot -> spot.site.isWitness());
+    Remainder.Step step =
+        Remainder.Step.ofMove(
+            removed.stream().anyMatch(spot -> spot.site.drainsItself()),
+            added.stream().anyMatch(spot -> !spot.site.isWitness()));
     return Remainder.ofPlan(
             copies,
             removed.stream().map(spot -> spot.site.id()).toList(),
             added.stream().map(this::copyOn).toList())
-        .obstacle(shrinks ? Remainder.Step.SHRINK : Remainder.Step.MOVE)
+        .obstacle(step)
         .isEmpty();
+  }
+
+  /** Whether the replica on a node, which need not be a member, waits at a command. */
+  boolean waitsOn(Spot spot) {
+    return votes.condition(spot.site.id(), group.getId()) == StateCondition.WAITING;
   }
 
   boolean survivesAnyZone() {
