@@ -314,8 +314,9 @@ final class RolloutTest {
     int group = createGroup("g", 3);
     List<Node> leaving = List.of(cluster.node(1), cluster.node(2));
     HookedWorld slow = cluster.worlds.computeIfAbsent(3, place -> new HookedWorld());
-    slow.drops = (Envelope message) -> message.getGroup() == group;
     cluster.start(3).ready().join();
+    Wait.seconds(10).until(() -> !cluster.node(3).groups().contains(group));
+    slow.drops = (Envelope message) -> message.getGroup() == group;
 
     TestBed.current().closeTogether(leaving);
     assertEquals(1, cluster.node(0).membership(group).members().size());
@@ -332,9 +333,11 @@ final class RolloutTest {
     for (int other = 0; other < 3; other++) {
       if (other != place) {
         HookedWorld deaf = cluster.worlds.computeIfAbsent(other, none -> new HookedWorld());
-        deaf.drops = (Envelope message) -> message.getGroup() == group;
         cluster.stop(other);
-        cluster.start(other).ready().join();
+        Node node = cluster.start(other);
+        node.ready().join();
+        Wait.seconds(10).until(() -> !node.groups().contains(group));
+        deaf.drops = (Envelope message) -> message.getGroup() == group;
       }
     }
     cluster.stop(place);
