@@ -4,6 +4,9 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.client.Client;
+import io.github.skywalker.coordination.Coordination;
+import io.github.skywalker.coordination.SharedMap;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Platform;
 import io.github.skywalker.util.ServiceProcesses;
@@ -19,13 +22,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Runs the executable jar as a {@link Manifest} says. Each pod gets a new loopback address and an
  * empty directory, and a hosts file takes the place of the DNS server.
  */
 final class Pods implements AutoCloseable {
-  private static final Path JAR = Path.of("target/reports-app.jar").toAbsolutePath();
+  static final Path JAR = Path.of("target/reports-app.jar").toAbsolutePath();
+  static final List<String> BUILT_RELEASE = List.of("-jar", JAR.toString());
+
+  /** The arguments that select the program of the next pods. */
+  List<String> release = BUILT_RELEASE;
 
   final ServiceProcesses processes;
 
@@ -73,9 +81,32 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  /** Returns the address of the newest node. */
-  String nodeAddress() {
-    return network + names.lastKey() + ":" + manifest.peerPort();
+  /** Starts all new pods in turn, and then stops all old ones at the same moment. */
+  void rollOutAtOnce() throws Exception {
+    List<Integer> old = List.copyOf(names.keySet());
+    for (int i = 0; i < old.size(); i++) {
+      int pod = add();
+      Await.slowly(180, "a ready pod").until(() -> isReady(pod));
+    }
+    old.forEach(pod -> processes.process(pod).destroy());
+    for (int pod : old) {
+      terminate(pod);
+    }
+    awaitReady();
+  }
+
+  /** Starts a further pod, and returns its number. */
+  int add() throws IOException {
+    start(manifest.name() + "-" + started);
+    return started;
+  }
+
+  /** Calls the map through the newest node. */
+  <T> T withMap(Function<SharedMap, T> call) throws Exception {
+    try (Client client = Client.connect(network + names.lastKey() + ":" + manifest.peerPort());
+        Coordination coordination = Coordination.open(client.group("coordination"), "test")) {
+      return call.apply(coordination.map());
+    }
   }
 
   private void start(String name) throws IOException {
@@ -92,11 +123,10 @@ final class Pods implements AutoCloseable {
                 "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
                 "-Dsun.net.inetaddr.ttl=1",
                 "-Dsun.net.inetaddr.negative.ttl=0",
-                "-Dstore=http://127.0.0.1:" + storePort + "/" + pod,
-                "-jar",
-                JAR.toString(),
-                "--skywalker.max-clients=1")
+                "-Dstore=http://127.0.0.1:" + storePort + "/" + pod)
             .directory(directory.toFile());
+    command.command().addAll(release);
+    command.command().add("--skywalker.max-clients=1");
     Map<String, String> variables = manifest.environment(name);
     // The pods share one computer, on which each would find the same address.
     variables.replace("SKYWALKER_ADDRESS", "", address + ":" + manifest.peerPort());
@@ -122,7 +152,7 @@ final class Pods implements AutoCloseable {
     Files.move(next, directory.resolve("hosts"), ATOMIC_MOVE);
   }
 
-  private void terminate(int pod) throws Exception {
+  void terminate(int pod) throws Exception {
     Process process = processes.process(pod);
     process.destroy();
     assertTrue(process.waitFor(manifest.graceSeconds(), SECONDS), "the grace period is over");
@@ -134,7 +164,7 @@ final class Pods implements AutoCloseable {
     Await.slowly(180, "ready pods").until(() -> names.keySet().stream().allMatch(this::isReady));
   }
 
-  private boolean isReady(int pod) {
+  boolean isReady(int pod) {
     HttpRequest probe =
         HttpRequest.newBuilder(URI.create(manifest.readinessProbe(network + pod)))
             .timeout(Duration.ofSeconds(1))

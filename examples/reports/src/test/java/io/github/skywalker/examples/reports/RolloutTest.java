@@ -3,16 +3,12 @@ package io.github.skywalker.examples.reports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.client.Client;
-import io.github.skywalker.coordination.Coordination;
-import io.github.skywalker.coordination.SharedMap;
 import io.github.skywalker.util.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +50,7 @@ class RolloutTest {
         Pods pods = new Pods(new Manifest(manifest), directory, store.port())) {
       try {
         pods.startAll();
-        var unused = withMap(pods, map -> map.put("kept", "from the first pods").join());
+        var unused = pods.withMap(map -> map.put("kept", "from the first pods").join());
         awaitBothJobs(store);
         takeLongestGap();
         for (int i = 0; i < rollouts; i++) {
@@ -68,7 +64,7 @@ class RolloutTest {
         assertTrue(store.outcomes().stream().allMatch(Store.Outcome::isAccepted), "tokens rise");
         assertEquals(
             "from the first pods",
-            withMap(pods, map -> map.get("kept").join().orElseThrow().value()));
+            pods.withMap(map -> map.get("kept").join().orElseThrow().value()));
         assertTrue(gap.compareTo(LONGEST_GAP) <= 0, gap::toString);
         assertEquals(
             List.of(),
@@ -82,13 +78,6 @@ class RolloutTest {
         failure.addSuppressed(new AssertionError(pods.processes.logs()));
         throw failure;
       }
-    }
-  }
-
-  private static <T> T withMap(Pods pods, Function<SharedMap, T> call) throws Exception {
-    try (Client client = Client.connect(pods.nodeAddress());
-        Coordination coordination = Coordination.open(client.group("coordination"), "test")) {
-      return call.apply(coordination.map());
     }
   }
 
