@@ -98,8 +98,8 @@ public interface GroupHandle {
   /**
    * Returns a future that completes on the callback thread when {@link #hasRoom} is true, also if
    * it is true already. Several callers get their turns in the order of the calls. Room returns at
-   * the latest when the waiting proposals have ended, so the future needs no timeout, and never
-   * completes exceptionally. A closed node or client returns a completed future.
+   * the latest when the waiting requests of this node or client have ended, so the future needs no
+   * timeout, and never completes exceptionally. A closed node or client returns a completed future.
    */
   default CompletableFuture<Void> awaitRoom() {
     throw new UnsupportedOperationException("This handle does not know its waiting proposals");

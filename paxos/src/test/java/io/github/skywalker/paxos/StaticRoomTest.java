@@ -36,13 +36,17 @@ final class StaticRoomTest {
   }
 
   private void load(Node node, int count) {
+    load(node, 0, count);
+  }
+
+  private void load(Node node, int group, int count) {
     int left = count;
-    for (; left > 0 && node.hasRoom(0); left--) {
-      node.propose(0, new byte[1], result -> results.add(result.status()));
+    for (; left > 0 && node.hasRoom(group); left--) {
+      node.propose(group, new byte[1], result -> results.add(result.status()));
     }
     int rest = left;
     if (rest > 0) {
-      var unused = node.awaitRoom(0).thenRun(() -> load(node, rest));
+      var unused = node.awaitRoom(group).thenRun(() -> load(node, group, rest));
     }
   }
 
@@ -54,6 +58,21 @@ final class StaticRoomTest {
       load(master, PROPOSALS);
 
       Wait.seconds(30).until(results::size, size -> size == 2 * PROPOSALS);
+      assertEquals(Set.of(Status.OK), results.elementSet());
+    }
+  }
+
+  @Test
+  void groupsWithoutProposalsWaitForTheBoundOfTheirNode() throws IOException {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.groups = 12;
+      cluster.nodeOptions = node -> node.maxPendingProposals(4);
+      cluster.startFounders();
+      for (int group = 0; group < cluster.groups; group++) {
+        load(cluster.node(1), group, 5);
+      }
+
+      Wait.seconds(30).until(results::size, size -> size == 5 * cluster.groups);
       assertEquals(Set.of(Status.OK), results.elementSet());
     }
   }

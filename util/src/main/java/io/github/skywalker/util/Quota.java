@@ -96,11 +96,22 @@ public final class Quota {
     return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
   }
 
-  /** Whether the waiting requests are far from all bounds. */
-  public boolean isFarFromBounds() {
-    return taken() < most / 2
-        && takenBytes() < mostBytes / 2
-        && within.isBelowShare(taken(), takenBytes());
+  /**
+   * Whether the waiting requests are far from all bounds. A group without any depends only on the
+   * places that the other groups hold.
+   */
+  public boolean isFarFromBounds(boolean mayUseReserve) {
+    int held = taken();
+    return (held == 0 && mayUseReserve)
+        ? within.hasRoomForFirst()
+        : held < most / 2
+            && takenBytes() < mostBytes / 2
+            && within.isBelowShare(held, takenBytes(), mayUseReserve);
+  }
+
+  /** See {@link RequestBounds#line}. */
+  public RoomLine line() {
+    return within.line();
   }
 
   /** Returns the number of requests that wait. */

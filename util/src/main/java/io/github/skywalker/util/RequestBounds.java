@@ -15,6 +15,10 @@ public final class RequestBounds {
   /** A group may hold the free part of the reserve divided by this number. */
   private static final int SHARE_DIVISOR = 8;
 
+  /** A group that has room can propose a value of the limit divided by this number. */
+  private static final int MARGIN_DIVISOR = 8;
+
+  private final RoomLine line = new RoomLine(this::hasRoomForFirst);
   private final String what;
   private final boolean hasReserve;
   private final ShardedLimit requests;
@@ -90,13 +94,38 @@ public final class RequestBounds {
    *
    * @param held the requests of the group that wait
    * @param heldBytes their size
+   * @param mayUseReserve if false, the group must also stay clear of the limits
    */
-  boolean isBelowShare(long held, long heldBytes) {
+  boolean isBelowShare(long held, long heldBytes, boolean mayUseReserve) {
     if (!hasReserve) {
       return taken() < requests.limit() / 2 && takenBytes() < bytes.limit() / 2;
     }
-    return held < (withReserve(requests.limit()) - requests.taken()) / SHARE_DIVISOR
-        && heldBytes < (withReserve(bytes.limit()) - bytes.taken()) / SHARE_DIVISOR;
+    return isBelowShare(requests, held, mayUseReserve)
+        && isBelowShare(bytes, heldBytes, mayUseReserve);
+  }
+
+  /** Near the limit, the share must leave room for as much again as the group holds. */
+  private static boolean isBelowShare(ShardedLimit of, long held, boolean mayUseReserve) {
+    long taken = of.taken();
+    long share = (withReserve(of.limit()) - taken) / SHARE_DIVISOR;
+    return taken < of.limit() - of.limit() / MARGIN_DIVISOR
+        ? held < share
+        : mayUseReserve && held <= share / 2;
+  }
+
+  /** Whether a group that holds no place can take one, also for a large request. */
+  public boolean hasRoomForFirst() {
+    return leavesMargin(requests) && leavesMargin(bytes);
+  }
+
+  private boolean leavesMargin(ShardedLimit of) {
+    long all = hasReserve ? withReserve(of.limit()) : of.limit();
+    return of.taken() < all - of.limit() / MARGIN_DIVISOR;
+  }
+
+  /** Returns the groups that hold no place, and wait for room. */
+  public RoomLine line() {
+    return line;
   }
 
   /** Frees the places of requests with {@code size} bytes together. */

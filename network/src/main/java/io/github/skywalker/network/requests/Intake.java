@@ -99,9 +99,9 @@ final class Intake {
     submitted = null;
   }
 
-  /** Frees the place of a query. */
-  synchronized void release(GroupKey group, int bytes, boolean hasSucceeded) {
-    places.releaseQuery(group, bytes, hasSucceeded, clock.nanos());
+  /** See {@link Places#releaseQuery}. */
+  synchronized @Nullable RoomWaiters release(GroupKey group, int bytes, boolean hasSucceeded) {
+    return places.releaseQuery(group, bytes, hasSucceeded, clock.nanos());
   }
 
   /** See {@link Places#release(List, long)}. */
@@ -115,7 +115,11 @@ final class Intake {
   }
 
   synchronized boolean hasRoom(GroupKey group) {
-    return places.hasRoom(group);
+    return places.hasRoom(group, clock.nanos());
+  }
+
+  private synchronized boolean dependsOnOthers(GroupKey group) {
+    return places.dependsOnOthers(group, clock.nanos());
   }
 
   /**
@@ -128,9 +132,13 @@ final class Intake {
     }
     RoomWaiters waiters =
         places.waitersOf(
-            group, clock.nanos(), () -> new RoomWaiters(() -> hasRoom(group), callbacks));
+            group,
+            clock.nanos(),
+            line ->
+                new RoomWaiters(
+                    () -> hasRoom(group), () -> dependsOnOthers(group), line, callbacks));
     waiters.add(room);
-    if (places.hasRoom(group)) { // Otherwise a release follows.
+    if (hasRoom(group) || dependsOnOthers(group)) { // Otherwise a release follows.
       loop.execute(waiters::offerSoon);
     }
     return true;

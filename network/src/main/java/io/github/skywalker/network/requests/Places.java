@@ -5,12 +5,13 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RoomLine;
 import io.github.skywalker.util.RoomWaiters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,11 @@ final class Places {
 
     boolean hasRequests() {
       return proposals.taken() + queries.taken() > 0;
+    }
+
+    /** Whether the group could stall between the question for room and the proposal. */
+    boolean stallsSoon(long now) {
+      return hasRequests() && now - progressAt >= STALL_NANOS / 2;
     }
 
     boolean isIdle() {
@@ -141,12 +147,13 @@ final class Places {
     return account.waiters;
   }
 
-  /** Frees the place of a query that has its result. */
-  void releaseQuery(GroupKey group, int bytes, boolean hasSucceeded, long now) {
+  /** Like {@link #release}, for a query. */
+  @Nullable RoomWaiters releaseQuery(GroupKey group, int bytes, boolean hasSucceeded, long now) {
     Account account = Objects.requireNonNull(accounts.get(group));
     account.queries.giveBack(bytes);
     account.progressAt = hasSucceeded ? now : account.progressAt;
     forgetIfUnused(group, account);
+    return account.waiters;
   }
 
   private void forgetIfUnused(GroupKey group, Account account) {
@@ -160,23 +167,27 @@ final class Places {
     accounts.values().removeIf(Account::isIdle);
   }
 
-  /**
-   * Whether the queue of a group is short, and far from all bounds. A group without proposals
-   * always has room, so a caller needs to wait only for the results of that group.
-   */
-  boolean hasRoom(GroupKey group) {
+  /** Whether the queue of a group is short, and far from all bounds. */
+  boolean hasRoom(GroupKey group, long now) {
     Account account = accounts.get(group);
-    return account == null
-        || account.proposals.taken() == 0
-        || (account.queue.isShort(account.proposals.taken())
-            && account.proposals.isFarFromBounds());
+    if (account == null) {
+      return shared.hasRoomForFirst();
+    }
+    return account.queue.isShort(account.proposals.taken())
+        && account.proposals.isFarFromBounds(!account.stallsSoon(now));
+  }
+
+  /** Whether {@link #hasRoom} depends only on the places of other groups. */
+  boolean dependsOnOthers(GroupKey group, long now) {
+    Account account = accounts.get(group);
+    return account == null || (account.proposals.taken() == 0 && !account.stallsSoon(now));
   }
 
   /** Returns the callers that wait for room in a group. Add one before the next call. */
-  RoomWaiters waitersOf(GroupKey group, long now, Supplier<RoomWaiters> first) {
+  RoomWaiters waitersOf(GroupKey group, long now, Function<RoomLine, RoomWaiters> first) {
     Account account = accountOf(group, now);
     if (account.waiters == null) {
-      account.waiters = first.get();
+      account.waiters = first.apply(shared.line());
     }
     return account.waiters;
   }

@@ -13,6 +13,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RoomLine;
 import io.github.skywalker.util.RoomWaiters;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ShardedLimit;
@@ -57,6 +58,7 @@ public final class RequestRouter<T> implements RequestSender {
   private final Attempts.Shared<T> shared;
   private final Callbacks[] callbacks = new Callbacks[ShardedLimit.SHARDS];
   private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
+  private final RoomLine line;
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
@@ -113,6 +115,7 @@ public final class RequestRouter<T> implements RequestSender {
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.sweptAt = clock.nanos();
+    this.line = bounds.line();
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get(), clock));
     Arrays.setAll(
         intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
@@ -291,7 +294,7 @@ public final class RequestRouter<T> implements RequestSender {
               }
               Runnable complete =
                   () -> {
-                    intakeOf(key.group()).release(key.group(), bytes, failure == null);
+                    releaseQuery(key.group(), bytes, failure == null);
                     if (failure != null) {
                       answer.completeExceptionally(failure);
                     } else if (found instanceof HeldBytes held) {
@@ -305,6 +308,14 @@ public final class RequestRouter<T> implements RequestSender {
     queue.add(query);
     queue.pump(now);
     tickLater();
+  }
+
+  private void releaseQuery(GroupKey group, int bytes, boolean hasSucceeded) {
+    RoomWaiters waiters = intakeOf(group).release(group, bytes, hasSucceeded);
+    line.advance();
+    if (waiters != null) {
+      waiters.offerSoon();
+    }
   }
 
   /** Forgets the groups that are no longer used, since many of them may have been deleted. */
@@ -333,9 +344,10 @@ public final class RequestRouter<T> implements RequestSender {
   /** Frees the places of ended proposals, and calls their callbacks after those of a group. */
   void callBack(GroupKey group, List<Proposal> proposals) {
     List<RoomWaiters> waiters = new ArrayList<>(0);
-    List<Runnable> calls = new ArrayList<>(proposals.size() + 2);
+    List<Runnable> calls = new ArrayList<>(proposals.size() + 3);
     calls.add(() -> release(proposals, waiters)); // Before the callbacks, which may propose again.
     calls.addAll(proposals);
+    calls.add(line::advance);
     calls.add(() -> waiters.forEach(RoomWaiters::offerSoon));
     callbacksOf(group).add(calls);
   }

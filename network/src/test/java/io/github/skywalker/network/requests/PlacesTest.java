@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,6 +84,32 @@ final class PlacesTest {
       taken += fill(GroupKey.of(group), bytes);
     }
     assertEquals(Math.min(REQUESTS, BYTES / bytes) * 5 / 4, taken);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100_000, 1_000_000, BYTES / 8})
+  void noProposalIsRefusedWhileItsGroupHasRoom(int bytes) {
+    byte[] value = new byte[bytes];
+    for (int round = 0; round < 100; round++, now += Places.STALL_NANOS / 10) {
+      for (int id = 1; id <= 10 * round; id++) {
+        GroupKey group = GroupKey.of(id);
+        if (places.hasRoom(group, now)) {
+          assertNull(places.admit(proposal(group, value), Limits.NONE));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aGroupWithStalledQueriesHasNoRoomInTheReserve() {
+    assertNull(places.admitQuery(HEALTHY, 1, now));
+    fill(GroupKey.of(1), 1);
+    now += Places.STALL_NANOS;
+
+    assertFalse(places.hasRoom(HEALTHY, now));
+    assertFalse(places.dependsOnOthers(HEALTHY, now), "the end of its query brings room");
+    places.releaseQuery(HEALTHY, 1, false, now);
+    assertTrue(places.hasRoom(HEALTHY, now));
   }
 
   @Test

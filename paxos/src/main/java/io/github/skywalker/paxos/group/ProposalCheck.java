@@ -11,9 +11,11 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RoomWaiters;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -172,10 +174,19 @@ public final class ProposalCheck {
   boolean hasRoom() {
     int waiting = pending.taken();
     return !hasManyUnexecuted(group.get())
+        && pending.isFarFromBounds(true)
         && (waiting == 0
             || (waitLimit.isShort(waiting)
-                && pending.isFarFromBounds()
                 && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2));
+  }
+
+  /** Creates the queue of the callers that wait for {@link #hasRoom}. */
+  RoomWaiters newWaiters(Executor callbacks) {
+    return new RoomWaiters(
+        this::hasRoom,
+        () -> pending.taken() == 0 && !hasManyUnexecuted(group.get()),
+        pending.line(),
+        callbacks);
   }
 
   /** Also counts the proposals that have timed out, as {@link #refusal} does. */

@@ -103,7 +103,7 @@ public final class Proposals {
     this.callbacks = new Callbacks(callbacks, clock);
     this.results = results;
     this.wakeup = wakeup;
-    this.waiters = new RoomWaiters(check::hasRoom, callbacks);
+    this.waiters = check.newWaiters(callbacks);
   }
 
   /** See {@link io.github.skywalker.api.Node#hasRoom}. */
