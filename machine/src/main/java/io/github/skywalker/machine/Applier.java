@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -331,8 +332,8 @@ public final class Applier {
   }
 
   /**
-   * Lets a machine with a feed continue from its stored state, if {@link #keepFeed} has written the
-   * feed of the same instance. Must be called before the first value is added. Rule O2.
+   * Lets a machine with a feed continue from its stored state, if {@link #keepForNextStart} has
+   * written the feed of the same instance. Must be called before the first value is added. Rule O2.
    *
    * @param isTrusted whether the stored state may be used
    */
@@ -340,9 +341,20 @@ public final class Applier {
     runner.machines().resumeFeed(isTrusted);
   }
 
-  /** Writes the feed for the next start, after the last value. Thread: apply loop. */
-  public void keepFeed() throws IOException {
-    runner.keepFeed();
+  /**
+   * Loads the outputs that {@link #keepForNextStart} has written. Must be called before the first
+   * value is added. Rule E8.
+   */
+  public void resumeOutputs(byte[] kept) throws IOException {
+    runner.pipeline().resumeOutputs(kept);
+  }
+
+  /**
+   * Writes the feed and the outputs of requests with an id, after the last value. Only machines
+   * that store their own state need them. Thread: apply loop.
+   */
+  public void keepForNextStart(CheckedFile outputs) throws IOException {
+    runner.keepForNextStart(outputs);
   }
 
   /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */

@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
@@ -142,6 +143,7 @@ final class CommandPipeline {
       }
     }
 
+    requests.kept.reached(instance);
     versions.set(next); // A higher version applies from the next instance on. Rule U1.
     if (!machines.areStopped()) {
       wakeUps.end(instance, woken);
@@ -184,6 +186,19 @@ final class CommandPipeline {
     return pass.finish(last.execute(pass.due), large, id -> !machines.hasExecuted(id, instance));
   }
 
+  /** Writes the outputs that the next start cannot get from an execution of the log. */
+  void keepOutputs(CheckedFile file) throws IOException {
+    byte[] encoded = machines.storeOwnState() ? requests.encodeOutputs() : new byte[0];
+    if (encoded.length > 0) {
+      file.writeWithoutSync(encoded);
+    }
+  }
+
+  /** See {@link Applier#resumeOutputs}. */
+  void resumeOutputs(byte[] kept) throws IOException {
+    requests.kept.load(kept);
+  }
+
   /** Captures the state of all machines and tables. */
   Capture capture(long instance) throws IOException {
     try {
@@ -223,6 +238,7 @@ final class CommandPipeline {
     versions.requireSupported(reached);
     versions.set(reached);
     era = Timestamp.era(timestamp);
+    requests.kept.dropUpTo(instance);
     sessions.restore(requests.restore(checkpoint.requests()));
     feed.restore(instance, checkpoint, versions, trusted);
     if (!machines.restore(instance, checkpoint, trusted)) {

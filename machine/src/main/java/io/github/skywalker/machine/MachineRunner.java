@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
@@ -306,12 +307,13 @@ final class MachineRunner {
     }
   }
 
-  /** Writes the feed for the next start, after the last value. */
-  void keepFeed() throws IOException {
+  /** See {@link Applier#keepForNextStart}. */
+  void keepForNextStart(CheckedFile outputs) throws IOException {
     loading = true; // Keeps the data directory locked, as in load().
     try {
       if (!closed) {
         machines().keepFeed();
+        pipeline.keepOutputs(outputs);
       }
     } finally {
       loading = false;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The requests with an id that a group has executed, with their first results. Rules E8, E9.
  *
  * <p>The ids depend only on the log, so all nodes execute the same requests. The outputs may
- * differ: a node does not know those that its machines had executed before it was started, or that
- * newer outputs of its other groups have displaced.
+ * differ: a node does not know those that its machines had stored before a crash, or that newer
+ * outputs of its other groups have displaced.
  *
  * <p>Thread: apply loop.
  */
@@ -49,6 +49,8 @@ final class RequestTable {
 
   private final RequestRows rows;
 
+  final KeptOutputs kept;
+
   /** The time of the newest request that was forgotten, in milliseconds since 1970. */
   private long forgottenUpTo;
 
@@ -71,6 +73,7 @@ final class RequestTable {
     this.outputs = store.requestOutputs;
     this.rows = new RequestRows(store.requestPages);
     this.ahead = new RequestRows(store.requestPages);
+    this.kept = new KeptOutputs(store);
   }
 
   /**
@@ -130,9 +133,13 @@ final class RequestTable {
    */
   void add(
       RequestId request, long time, long instance, @Nullable Object output, boolean isOutputKnown) {
-    byte[] kept =
-        output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES ? bytes.clone() : null;
-    put(request, instance, kept, isOutputKnown && (output == null || kept != null));
+    if (isOutputKnown) {
+      byte[] copy =
+          output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES ? bytes.clone() : null;
+      put(request, instance, copy, output == null || copy != null);
+    } else {
+      put(request, instance, kept.take(request, instance));
+    }
     while (rows.size() > MAX_REQUESTS || startsWithExpired(rows, time)) {
       forgottenUpTo = Math.max(forgottenUpTo, dropOutput(rows.removeFirst()).request().millis());
     }
@@ -148,8 +155,12 @@ final class RequestTable {
 
   private void put(RequestId request, long instance, byte @Nullable [] output, boolean isKnown) {
     long withoutBytes = isKnown ? RequestOutputs.NULL : RequestOutputs.UNKNOWN;
-    rows.put(new Row(request, instance, output == null ? withoutBytes : outputs.keep(output)));
-    outputBytes += output == null ? 0 : output.length;
+    put(request, instance, output == null ? withoutBytes : outputs.keep(output));
+  }
+
+  private void put(RequestId request, long instance, long ticket) {
+    rows.put(new Row(request, instance, ticket));
+    outputBytes += RequestOutputs.hasBytes(ticket) ? RequestOutputs.lengthOf(ticket) : 0;
   }
 
   /** Frees the output of a row, and returns the row without it. */
@@ -174,6 +185,11 @@ final class RequestTable {
 
   boolean isEmpty() {
     return rows.isEmpty() && ahead.isEmpty() && forgottenUpTo == 0;
+  }
+
+  /** Encodes the known outputs for {@link KeptOutputs#load}. */
+  byte[] encodeOutputs() throws IOException {
+    return kept.encodeWith(rows);
   }
 
   /* Checkpoints. */

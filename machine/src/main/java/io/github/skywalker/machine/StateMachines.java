@@ -135,7 +135,7 @@ final class StateMachines {
     }
   }
 
-  /** See {@link Applier#keepFeed}. */
+  /** See {@link Applier#keepForNextStart}. */
   void keepFeed() throws IOException {
     if (machines.size() == 1) {
       feed.keep();

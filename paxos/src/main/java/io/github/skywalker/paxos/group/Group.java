@@ -189,7 +189,7 @@ public final class Group {
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);
-    this.shutdown = new GroupShutdown(parts, groupLoop, changes, results, lane, machines);
+    this.shutdown = new GroupShutdown(parts, groupLoop, changes, results, kept, lane, machines);
     this.rebuild =
         kept == null || checkpointing == null
             ? null

@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.LabelingLogger;
@@ -159,9 +160,9 @@ public final class GroupOpener {
     Group opened = new Group(group, replica, kept, skips, dispute, services, onProgress);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
-      opened
-          .applier()
-          .resumeFeed(!kept.markers().isLoading() && !kept.markers().isDamaged() && !returns);
+      boolean isTrusted = !kept.markers().isLoading() && !kept.markers().isDamaged() && !returns;
+      opened.applier().resumeFeed(isTrusted);
+      resumeOutputs(opened, kept.markers().keptOutputs(), isTrusted);
     }
     long hint = state == null ? 0 : state.hint();
     String fault =
@@ -190,6 +191,21 @@ public final class GroupOpener {
       opened.groupLoop().boundLoss(losses, state);
     }
     return opened;
+  }
+
+  private void resumeOutputs(Group opened, CheckedFile outputs, boolean isTrusted)
+      throws IOException {
+    try {
+      if (isTrusted) {
+        opened.applier().resumeOutputs(outputs.read());
+      }
+    } catch (DamagedException damaged) {
+      log.warn(
+          "Group {}: repeated request ids get no output from this node: {}",
+          group.id(),
+          damaged.getMessage());
+    }
+    outputs.delete();
   }
 
   /**

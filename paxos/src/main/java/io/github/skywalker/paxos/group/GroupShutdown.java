@@ -7,6 +7,8 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.storage.checkpoint.CheckedFile;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -30,11 +32,12 @@ public final class GroupShutdown {
   private final RunLoop loop;
   private final MachineResults results;
   private final StateComparison comparison;
+  private final @Nullable GroupCheckpoints files;
   private final Lanes.Lane lane;
   private volatile MachineLife life;
 
   /** Whether the node closes, so that its next start opens the group again. */
-  private volatile boolean keepsFeed;
+  private volatile boolean opensAgain;
 
   /** Completes when the last replacement of the machines has ended. Guarded by this object. */
   private CompletableFuture<Void> replacement = CompletableFuture.completedFuture(null);
@@ -47,6 +50,7 @@ public final class GroupShutdown {
       GroupLoop groupLoop,
       ChangeRequests changes,
       MachineResults results,
+      @Nullable GroupCheckpoints files,
       Lanes.Lane lane,
       MachineLife life) {
     this.parts = parts;
@@ -57,6 +61,7 @@ public final class GroupShutdown {
     this.loop = parts.context().loop();
     this.results = results;
     this.comparison = parts.services().peers().comparison();
+    this.files = files;
     this.lane = lane;
     this.life = life;
     life.use(this::stopMachines);
@@ -81,7 +86,7 @@ public final class GroupShutdown {
 
   /** Releases the ballot, and answers all requests that wait. */
   public CompletableFuture<Void> stop() {
-    keepsFeed = true;
+    opensAgain = true;
     return stop("the node was closed");
   }
 
@@ -201,19 +206,20 @@ public final class GroupShutdown {
     applier.abandon();
     return whenUnused(
         () -> {
-          if (keepsFeed) {
-            keepFeed();
+          if (opensAgain && files != null) {
+            keepForNextStart(files.markers().keptOutputs());
           }
           applier.close();
         });
   }
 
-  private void keepFeed() {
+  private void keepForNextStart(CheckedFile outputs) {
     try {
-      applier.keepFeed();
+      applier.keepForNextStart(outputs);
     } catch (IOException | RuntimeException failed) {
       log.warn(
-          "Group {}: its feed cannot be written, so the next start loads a checkpoint: {}",
+          "Group {}: its feed or its outputs cannot be written, so the next start may load a"
+              + " checkpoint, and lack the outputs for repeated request ids: {}",
           parts.id(),
           failed.toString());
     }

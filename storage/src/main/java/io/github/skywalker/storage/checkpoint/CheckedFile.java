@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A small file with a checksum in the directory of a group. Most groups never have one.
+ * A file with a checksum in the directory of a group. Most groups never have one.
  *
  * <p>Thread: as for {@link GroupCheckpoints}.
  */
@@ -36,10 +36,31 @@ public final class CheckedFile {
   /** Replaces the content durably. */
   public void write(byte[] content) throws IOException {
     DurableFiles.createDirectories(disk, directory);
-    ByteBuffer all = ByteBuffer.allocate(content.length + Integer.BYTES);
-    DurableFiles.write(
-        disk, directory.resolve(name), all.put(content).putInt(Checksum.of(content)).array());
+    DurableFiles.write(disk, directory.resolve(name), withChecksum(content));
     exists = true;
+  }
+
+  /** Replaces the content. After a power cut, the file may be missing or damaged. */
+  public void writeWithoutSync(byte[] content) throws IOException {
+    DurableFiles.createDirectories(disk, directory);
+    delete();
+    try (Disk.DiskFile file = disk.open(directory.resolve(name))) {
+      exists = true;
+      file.write(ByteBuffer.wrap(withChecksum(content)), 0);
+    }
+  }
+
+  private static byte[] withChecksum(byte[] content) {
+    ByteBuffer all = ByteBuffer.allocate(content.length + Integer.BYTES);
+    return all.put(content).putInt(Checksum.of(content)).array();
+  }
+
+  /** Deletes the file if it exists, without a sync. */
+  public void delete() throws IOException {
+    if (exists && disk.exists(directory.resolve(name))) {
+      disk.delete(directory.resolve(name));
+    }
+    exists = false;
   }
 
   /**

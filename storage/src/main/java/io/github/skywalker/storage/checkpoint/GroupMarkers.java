@@ -28,6 +28,8 @@ public final class GroupMarkers {
 
   private final CheckedFile differentStates;
 
+  private final CheckedFile keptOutputs;
+
   /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
   private final Object loadingLock = new Object();
 
@@ -41,12 +43,14 @@ public final class GroupMarkers {
     this.directory = directory;
     this.skipped = new CheckedFile(disk, directory, "skipped");
     this.differentStates = new CheckedFile(disk, directory, "different-states");
+    this.keptOutputs = new CheckedFile(disk, directory, "kept-outputs");
   }
 
   /** Notes a name in the directory of the group. */
   void listed(String name) {
     skipped.listed(name);
     differentStates.listed(name);
+    keptOutputs.listed(name);
     if (name.equals(DAMAGED)) {
       isDamaged = true;
     } else if (name.equals(LOADING)) {
@@ -158,5 +162,10 @@ public final class GroupMarkers {
   /** Returns the record of different digests, and of the decision between them. Rule H8. */
   public CheckedFile differentStates() {
     return differentStates;
+  }
+
+  /** Returns the outputs of requests with an id, between a close and the next start. Rule E8. */
+  public CheckedFile keptOutputs() {
+    return keptOutputs;
   }
 }
