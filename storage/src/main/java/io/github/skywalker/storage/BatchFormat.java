@@ -113,6 +113,12 @@ final class BatchFormat {
      * checksums detects a record that an earlier batch left in the file.
      */
     boolean recordsIntact(SegmentContent file, CRC32C crc) throws IOException {
+      return recordsIntact(file, crc, (code, group, instance, offset, length) -> {});
+    }
+
+    /** Like the other method, and passes each record to a visitor before it is verified. */
+    boolean recordsIntact(SegmentContent file, CRC32C crc, SegmentReplay.Visitor visitor)
+        throws IOException {
       int at = recordsAt();
       int end = recordsEnd();
       if (end > file.length()) {
@@ -125,6 +131,7 @@ final class BatchFormat {
           return false;
         }
         int stored = file.getInt(at);
+        var unused = SegmentReplay.record(file, at, visitor);
         crc.reset();
         file.update(crc, at + Integer.BYTES, (int) length - Integer.BYTES);
         if (((int) crc.getValue() ^ salt(base)) != stored) {

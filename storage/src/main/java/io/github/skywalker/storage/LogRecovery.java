@@ -228,18 +228,17 @@ final class LogRecovery {
       }
     }
     for (SegmentFile file : others) {
-      scan(file, content(file));
+      scan(file, content(file), SegmentScan.Listener.NONE);
     }
     Map.Entry<Long, SegmentFile> last = inOrder.pollLastEntry();
     if (last == null) {
       return;
     }
     SegmentContent lastContent = content(last.getValue());
-    SegmentScan lastScan = scan(last.getValue(), lastContent);
+    SegmentScan lastScan = scan(last.getValue(), lastContent, SegmentScan.Listener.NONE);
     long needed = neededBy(lastScan);
     for (Map.Entry<Long, SegmentFile> each : inOrder.entrySet()) {
-      SegmentContent content = content(each.getValue());
-      replayNeeded(scan(each.getValue(), content), each.getKey(), needed, content);
+      scanAndReplay(each.getValue(), each.getKey(), each.getKey() >= needed);
     }
     replayNeeded(lastScan, last.getKey(), needed, lastContent);
   }
@@ -256,8 +255,32 @@ final class LogRecovery {
     }
   }
 
-  private SegmentScan scan(SegmentFile file, SegmentContent content) throws IOException {
-    SegmentScan scan = new SegmentScan(file, content, dataIdHash);
+  /** Adds each batch of a needed segment to the index as soon as it is verified. */
+  private void scanAndReplay(SegmentFile file, long base, boolean isNeeded) throws IOException {
+    long before = newestReplayed;
+    SegmentScan scan =
+        scan(
+            file,
+            content(file),
+            (batch, groups, records) -> {
+              if (isNeeded && batch.base() == base && batch.number() > newestReplayed) {
+                var unused = open(file, base);
+                records.passTo(index::put);
+                noteReplayed(batch, groups);
+                endReplayed = batch.end();
+              }
+            });
+    for (SegmentScan.Run run : scan.runs()) {
+      if (isNeeded && run.base() == base && run.first() > before) {
+        replayed.add(run);
+        before = run.last().number();
+      }
+    }
+  }
+
+  private SegmentScan scan(SegmentFile file, SegmentContent content, SegmentScan.Listener listener)
+      throws IOException {
+    SegmentScan scan = new SegmentScan(file, content, dataIdHash, listener);
     scans.add(scan);
     return scan;
   }
@@ -450,15 +473,7 @@ final class LogRecovery {
    */
   private void replay(SegmentScan.Run run, SegmentContent content, boolean verified)
       throws IOException {
-    Segment segment = tail;
-    if (segment == null || segment.base() != run.base()) {
-      if (segment != null) {
-        seal(segment, newestReplayed, endReplayed);
-      }
-      segment = new Segment(run.file(), run.base());
-      index.open(segment);
-      tail = segment;
-    }
+    Segment segment = open(run.file(), run.base());
     int at = run.begin();
     for (long number = run.first(); number <= run.last().number(); number++) {
       BatchFormat.Header batch = run.batch(number, content, at, crc);
@@ -468,8 +483,8 @@ final class LogRecovery {
       }
       if (number > newestReplayed) {
         addLost(number, segment);
-        replay(content, batch);
-        newestReplayed = number;
+        SegmentReplay.records(content, batch, index::put);
+        noteReplayed(batch, batch.groups(content));
       }
       at = batch.end();
     }
@@ -492,13 +507,27 @@ final class LogRecovery {
     }
   }
 
-  private void replay(SegmentContent content, BatchFormat.Header batch) throws IOException {
-    SegmentReplay.records(content, batch, index::put);
+  /** Returns the segment with this base, and seals the former one if that is another. */
+  private Segment open(SegmentFile file, long base) {
+    Segment segment = tail;
+    if (segment != null && segment.base() == base) {
+      return segment;
+    }
+    if (segment != null) {
+      seal(segment, newestReplayed, endReplayed);
+    }
+    Segment next = new Segment(file, base);
+    index.open(next);
+    tail = next;
+    return next;
+  }
+
+  private void noteReplayed(BatchFormat.Header batch, int[] groups) {
     long number = batch.number();
     int bytes = batch.end() - batch.offset();
-    recentGroups.add(
-        new RecentGroups.Range(number, number, batch.groups(content), logBytes, bytes));
+    recentGroups.add(new RecentGroups.Range(number, number, groups, logBytes, bytes));
     logBytes += bytes;
+    newestReplayed = number;
   }
 
   private void seal(Segment segment, long lastBatch, int end) {

@@ -56,12 +56,17 @@ final class SegmentReplay {
     int at = batch.recordsAt();
     int end = batch.recordsEnd();
     while (at < end) {
-      int kindAndHead = content.getInt(at + 4);
-      int length = length(kindAndHead, content.getInt(at + 8));
-      visitor.record(
-          kindAndHead >>> 24, content.getInt(at + 12), content.getLong(at + 16), at, length);
-      at += length;
+      at += record(content, at, visitor);
     }
+  }
+
+  /** Passes the record at an offset to a visitor, and returns its length. */
+  static int record(SegmentContent content, int at, Visitor visitor) throws IOException {
+    int kindAndHead = content.getInt(at + 4);
+    int length = length(kindAndHead, content.getInt(at + 8));
+    visitor.record(
+        kindAndHead >>> 24, content.getInt(at + 12), content.getLong(at + 16), at, length);
+    return length;
   }
 
   static int length(int kindAndHead, int bodyLength) {

@@ -42,15 +42,26 @@ final class SegmentScan {
    */
   record DamagedBatch(SegmentFile file, BatchFormat.Header header, int[] groups) {}
 
+  /** Receives the intact batches, in the order of their offsets. */
+  @FunctionalInterface
+  interface Listener {
+    Listener NONE = (batch, groups, records) -> {};
+
+    /** The records are valid only during the call. */
+    void intact(BatchFormat.Header batch, int[] groups, RecordHeaders records) throws IOException;
+  }
+
   private final SegmentFile file;
   private final long dataIdHash;
   private final List<Run> runs = new ArrayList<>();
   private final List<DamagedBatch> damaged = new ArrayList<>();
 
-  SegmentScan(SegmentFile file, SegmentContent content, long dataIdHash) throws IOException {
+  SegmentScan(SegmentFile file, SegmentContent content, long dataIdHash, Listener listener)
+      throws IOException {
     this.file = file;
     this.dataIdHash = dataIdHash;
     CRC32C crc = new CRC32C();
+    RecordHeaders records = new RecordHeaders();
     Run run = null;
     BatchFormat.Header batch = next(content, 0, crc);
     while (batch != null) {
@@ -68,18 +79,22 @@ final class SegmentScan {
                 + ", a part of the log of another data directory. Nothing was changed. Restore the"
                 + " right file.");
       }
-      int from = batch.end();
-      if (!batch.recordsIntact(content, crc)) {
-        damaged.add(new DamagedBatch(file, batch, batch.groups(content)));
-        from = batch.offset() + BatchFormat.ALIGNMENT;
-      } else if (run != null && follows(batch, run)) {
+      int[] groups = batch.groups(content);
+      records.clear();
+      if (!batch.recordsIntact(content, crc, records)) {
+        damaged.add(new DamagedBatch(file, batch, groups));
+        batch = next(content, batch.offset() + BatchFormat.ALIGNMENT, crc);
+        continue;
+      }
+      listener.intact(batch, groups, records);
+      if (run != null && follows(batch, run)) {
         run = new Run(file, run.base, run.first, run.begin, batch);
         runs.set(runs.size() - 1, run);
       } else {
         run = new Run(file, batch.base(), batch.number(), batch.offset(), batch);
         runs.add(run);
       }
-      batch = next(content, from, crc);
+      batch = next(content, batch.end(), crc);
     }
   }
 

@@ -116,6 +116,32 @@ class JournalTest {
   }
 
   @Test
+  void openingReadsASealedSegmentOnceAlthoughItsBatchesExceedTheMemory() throws IOException {
+    int chunks = 4 * SegmentContent.CHUNKS_IN_MEMORY;
+    fixture.segmentBytes = chunks * SegmentContent.CHUNK_BYTES;
+    Journal journal = fixture.open();
+    String text = "x".repeat(fixture.segmentBytes / 5);
+    for (int i = 1; i <= 6; i += 2) {
+      write(journal, value(0, i, text), value(0, i + 1, text));
+    }
+    journal.close();
+    Path sealed = fixture.segments().get(0);
+    List<Path> reads = new ArrayList<>();
+    fixture.disk.setFaults(
+        (operation, file) -> {
+          if (operation == CrashDisk.Operation.READ && file.equals(sealed)) {
+            reads.add(file);
+          }
+          return null;
+        });
+
+    journal = fixture.open();
+
+    assertEquals(1 + chunks, reads.size(), "a look at its beginning, and each chunk");
+    assertEquals("\7" + text, text(journal.read(0, 4)));
+  }
+
+  @Test
   void openingReadsEachFileOnce() throws IOException {
     Journal journal = fixture.open();
     for (int i = 1; i <= 1_000; i++) {
