@@ -329,9 +329,9 @@ public final class GroupOptions {
 
   /**
    * The number of instances below the newest checkpoint that stay in the log, so that other nodes
-   * can learn them. Instances that the oldest kept checkpoint does not cover stay, too. If disk
-   * space is short, only the instances above the newest checkpoint stay; see {@link
-   * NodeOptions#maxLogBytes}.
+   * can learn them. Instances that the oldest kept checkpoint does not cover stay, too. The bound
+   * of the node's log comes first, and if disk space is short, only the instances above the newest
+   * checkpoint stay; see {@link NodeOptions#maxLogBytes}.
    *
    * <p>Default: 10,000. Increase it if nodes are often away for long and their checkpoints are
    * large.

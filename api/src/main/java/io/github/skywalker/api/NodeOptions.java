@@ -351,8 +351,10 @@ public final class NodeOptions {
    * checkpoint instead of log entries. The log becomes larger than this if a checkpoint takes too
    * long, or if a state machine does not support checkpoints.
    *
-   * <p>Default: no limit except for the free space above {@link #diskReserveBytes}; on a {@link
-   * #witness}, 4 GiB or 8 journal files. Set it if the disk also stores other data.
+   * <p>Without this option, the result is {@link Long#MAX_VALUE}, and the log follows the state: it
+   * keeps its newest 512 MiB, 8 journal files, or 2.5 times the size that the checkpoints of all
+   * groups copy, whichever is largest. Set the option to keep more log for nodes that lag. On a
+   * {@link #witness}, the default is 4 GiB or 8 journal files.
    */
   public long maxLogBytes() {
     if (values.maxLogBytes != 0) {

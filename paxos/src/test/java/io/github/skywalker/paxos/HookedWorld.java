@@ -126,6 +126,9 @@ public final class HookedWorld implements World {
   /** The memory for votes while the node lags. */
   volatile long lagBytes = machine.lagBytes();
 
+  /** The bound of the log while the checkpoints are small; 0 for the default. */
+  volatile long logBound;
+
   /** Whether the disk reports that it is full. */
   volatile boolean full;
 
@@ -262,6 +265,11 @@ public final class HookedWorld implements World {
   @Override
   public byte[] freshDataId() {
     return machine.freshDataId();
+  }
+
+  @Override
+  public long leastLogBound(NodeOptions options) {
+    return logBound == 0 ? machine.leastLogBound(options) : logBound;
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 final class CleaningCandidates {
 
   /** The number of old segments that are examined. */
-  private static final int SEGMENTS = 4;
+  static final int SEGMENTS = 4;
 
   /** The part of a segment that may still be needed: {@code 1 / NEEDED_SHARE}. */
   private static final int NEEDED_SHARE = 4;
@@ -43,7 +43,7 @@ final class CleaningCandidates {
   }
 
   /** Adds the groups with the most needed bytes, until the other groups need only a small part. */
-  private static void addLargest(JournalIndex index, Segment segment, Set<Integer> found) {
+  static void addLargest(JournalIndex index, Segment segment, Set<Integer> found) {
     int[] groups = segment.groups();
     Holder[] holders = new Holder[groups.length];
     long needed = 0;

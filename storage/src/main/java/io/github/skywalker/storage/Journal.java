@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ public final class Journal implements LogStore {
   private final BatchWriter writer;
   private final Batch batch = new Batch();
   private final Reclaimer reclaimer;
+  private final OutdatedSegments outdated;
   private final LogDamage damage = new LogDamage();
 
   /** The files without a needed batch. They are not changed while the log is damaged. */
@@ -135,6 +138,7 @@ public final class Journal implements LogStore {
     this.files = new SegmentFiles(disk, directory, options, background);
     this.segmentPositions = new SegmentPositions(segmentIndex, dataIdHash);
     this.index = new JournalIndex(segmentPositions);
+    this.outdated = new OutdatedSegments(index);
     this.writer = new BatchWriter(dataIdHash);
     this.reclaimer =
         new Reclaimer(index, segmentPositions, options.segmentBytes(), this::retire, damage);
@@ -577,6 +581,12 @@ public final class Journal implements LogStore {
     return damage.isEmpty()
         ? CleaningCandidates.of(index)
         : damage.groupsToClean(index::cleanedUpTo);
+  }
+
+  @Override
+  public SortedMap<Integer, Long> keepNewest(long bytes) {
+    files.keepUpTo(bytes);
+    return damage.isEmpty() ? outdated.groupsBefore(bytes) : Collections.emptySortedMap();
   }
 
   @Override

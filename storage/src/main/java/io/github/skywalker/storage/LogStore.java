@@ -3,9 +3,11 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +138,17 @@ public interface LogStore extends Closeable {
    */
   default Set<Integer> groupsToClean() {
     return Set.of();
+  }
+
+  /**
+   * Sets the size of the newest part of the log that is worth keeping, and returns the groups that
+   * should delete their values in the older part.
+   *
+   * @return the last such instance of each group. It is the same object as in the last call, unless
+   *     the segments of the older part have changed.
+   */
+  default SortedMap<Integer, Long> keepNewest(long bytes) {
+    return Collections.emptySortedMap();
   }
 
   /**

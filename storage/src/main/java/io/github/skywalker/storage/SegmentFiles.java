@@ -69,6 +69,9 @@ final class SegmentFiles {
 
   private volatile boolean wasDiskNearlyFull;
 
+  /** See {@link LogStore#keepNewest}. A start reads the free files too. */
+  private volatile long keptBytes = Long.MAX_VALUE;
+
   /**
    * The kept space of {@link #limitSpace}, and the size of the batches since then; 0 for no limit.
    */
@@ -165,6 +168,7 @@ final class SegmentFiles {
       long bytes = (free.size() + 1L) * segmentBytes;
       return free.size() < MAX_FREE
           && bytes <= MAX_FREE_BYTES
+          && totalBytes - (long) MIN_FREE * segmentBytes <= keptBytes
           && totalBytes <= maxLogBytes - maxLogBytes / SPARE_SHARE
           && bytes <= room / SHARE_OF_ROOM;
     } catch (IOException unknown) {
@@ -331,6 +335,24 @@ final class SegmentFiles {
       unused += file.capacity();
     }
     return unused;
+  }
+
+  /** Deletes the free files that a log of this size does not need. */
+  void keepUpTo(long bytes) {
+    boolean isFirst = keptBytes == Long.MAX_VALUE;
+    keptBytes = bytes;
+    if (isFirst) {
+      background.execute(this::reconsiderFree);
+    }
+  }
+
+  private synchronized void reconsiderFree() {
+    long total = totalBytes;
+    while (free.size() > minFree() && total - (long) MIN_FREE * segmentBytes > keptBytes) {
+      SegmentFile file = free.removeLast();
+      total -= file.capacity();
+      background.execute(() -> delete(file));
+    }
   }
 
   void lendReserve() {

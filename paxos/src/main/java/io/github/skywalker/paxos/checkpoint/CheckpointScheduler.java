@@ -319,6 +319,34 @@ public final class CheckpointScheduler {
   }
 
   /**
+   * Deletes the log up to an instance, because the log of the node exceeds its bound. Takes a
+   * checkpoint first if none covers that instance. Does nothing while a dispute, a wait or an
+   * operator keeps the log. Rule C20.
+   */
+  public void shortenLog(long upTo) {
+    if (life.get().keepsLog() || cleaner.isPaused()) {
+      return;
+    }
+    if (kept.newest() < upTo && !running && asked.isEmpty() && !pauses() && !needsDecisions()) {
+      asked.add(new CompletableFuture<>());
+      consider();
+    }
+    afterRunning(
+        () -> {
+          if (!closed && !life.get().keepsLog() && !kept.markers().isDamaged()) {
+            // A node that fetches a checkpoint needs the log after it.
+            cleaner.cleanUpTo(
+                kept.instances().stream().filter(inUse::mustKeep).reduce(upTo, Math::min));
+          }
+        });
+  }
+
+  /** Returns whether all machines of the group support checkpoints. Thread: any. */
+  public boolean isPossible() {
+    return possible;
+  }
+
+  /**
    * Takes a checkpoint, and then keeps only that one. If it links files, it may replace one of the
    * same instance, which frees the files that the machines have deleted. Rule C14.
    */

@@ -102,6 +102,11 @@ public final class LogCleaner {
     }
   }
 
+  /** Deletes the instances up to one that the newest checkpoint covers, unless paused. */
+  synchronized void cleanUpTo(long instance) {
+    clean(Math.min(instance, checkpoints.newest()));
+  }
+
   /** Returns whether more of the log could be deleted after a new checkpoint. */
   synchronized boolean needsCheckpoint() {
     List<Long> kept = checkpoints.instances();

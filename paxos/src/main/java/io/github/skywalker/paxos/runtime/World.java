@@ -110,6 +110,11 @@ public interface World {
     return options.segmentBytes();
   }
 
+  /** Returns the bound of the log for a node with small checkpoints, in bytes. Rule C20. */
+  default long leastLogBound(NodeOptions options) {
+    return Math.max(512L << 20, 8L * options.segmentBytes());
+  }
+
   /** Returns the size of the node's {@code LagBudget} in bytes: an eighth of the heap. */
   default long lagBytes() {
     return Runtime.getRuntime().maxMemory() / 8;

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 /** The figures of all groups that each division of the volume needs. Not thread-safe. */
 public final class UsageSums {
   private long linked;
+  private long copied;
   private long events;
   private long stored;
   private long unproven;
@@ -26,6 +27,7 @@ public final class UsageSums {
   /** Adds a group if the sign is 1, and takes it away again if the sign is -1. */
   public void count(GroupUsage each, int sign) {
     linked += sign * each.checkpoints().linkedBytes();
+    copied += sign * (each.checkpoints().newestBytes() - each.checkpoints().linkedBytes());
     events += sign * Math.min(each.checkpoints().linkedBytes(), each.checkpoints().eventBytes());
     stored += sign * each.machines().storedBytes();
     unproven += sign * each.machines().unprovenBytes();
@@ -36,6 +38,11 @@ public final class UsageSums {
         each.checkpoints().roomBytes(),
         sign,
         (count, more) -> count + more == 0 ? null : count + more);
+  }
+
+  /** Returns the size of the newest checkpoints, without the files that they have linked. */
+  public long copiedBytes() {
+    return copied;
   }
 
   StateFiles files() {

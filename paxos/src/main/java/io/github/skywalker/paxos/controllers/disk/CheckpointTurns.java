@@ -28,7 +28,9 @@ final class CheckpointTurns {
   /** The space that a checkpoint frees. */
   enum Purpose {
     LOG,
-    STATE
+    STATE,
+    /** The log beyond the bound of the node. Rule C20. */
+    OLD_LOG
   }
 
   /**

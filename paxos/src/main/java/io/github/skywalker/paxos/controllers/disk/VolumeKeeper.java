@@ -69,6 +69,7 @@ public final class VolumeKeeper {
   private final FullDisks fullDisks;
   private final FetchProgress transfers;
   private final CheckpointTurns turns;
+  private final LogBound bound;
   private final VolumePlan plan;
   private final MachineShare share;
   private final Runnable onFull;
@@ -108,6 +109,7 @@ public final class VolumeKeeper {
     this.fullDisks = services.peers().shortages().disks();
     this.transfers = services.peers().checkpoints().progress();
     this.turns = new CheckpointTurns(clock);
+    this.bound = new LogBound(resources, groups, turns);
     this.plan = new VolumePlan(options.diskReserveBytes());
     this.share = resources.machineShare();
     this.reviewAt = clock.nanos();
@@ -167,6 +169,7 @@ public final class VolumeKeeper {
   void check(boolean logLacksSpace) {
     boolean wasBehind = tally.isBehind();
     tally.update();
+    bound.check(sums.copiedBytes());
     Set<Integer> toClean = store.groupsToClean();
     boolean isActive =
         store.isDiskNearlyFull()

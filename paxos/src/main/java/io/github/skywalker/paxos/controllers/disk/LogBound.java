@@ -1,0 +1,129 @@
+package io.github.skywalker.paxos.controllers.disk;
+
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * Keeps the log of a node without {@link NodeOptions#maxLogBytes} in proportion to its state. The
+ * groups that hold the oldest segments take turns to delete their values there. Rule C20.
+ *
+ * <p>Thread: heartbeat loop.
+ */
+final class LogBound {
+  /** A single group keeps two distances between checkpoints, and each varies by a quarter. */
+  private static final double CHECKPOINT_FACTOR = 2.5;
+
+  /** The pause before groups are asked again. After a start, the groups open in this time. */
+  private static final long PAUSE_NANOS = 10_000_000_000L;
+
+  private static final LabelingLogger log = new LabelingLogger(LogBound.class);
+
+  private final NodeOptions options;
+  private final LogStore store;
+  private final Loops loops;
+  private final Clock clock;
+  private final Map<Integer, Group> groups;
+  private final CheckpointTurns turns;
+  private final long leastBytes;
+  private final long bytesAtStart;
+  private final long startedAt;
+
+  /** The groups with outdated values at the last round, and the last such instance of each. */
+  private SortedMap<Integer, Long> outdated = Collections.emptySortedMap();
+
+  /** Whether a group of the last round may still delete values. */
+  private boolean isIncomplete;
+
+  private long askedAt;
+  private boolean hasBegun;
+  private boolean hasWarned;
+
+  LogBound(NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns) {
+    this.options = resources.options();
+    this.store = resources.storage().log();
+    this.loops = resources.loops();
+    this.clock = resources.clock();
+    this.groups = groups;
+    this.turns = turns;
+    this.leastBytes = resources.world().leastLogBound(options);
+    this.bytesAtStart = store.usedBytes();
+    this.startedAt = clock.nanos();
+  }
+
+  /** Called periodically, with the size of the files that the checkpoints of all groups copy. */
+  void check(long checkpointBytes) {
+    long now = clock.nanos();
+    hasBegun |= now - startedAt >= PAUSE_NANOS || store.usedBytes() > bytesAtStart;
+    if (options.maxLogBytes() != Long.MAX_VALUE || !hasBegun) {
+      return;
+    }
+    long bound = Math.max(leastBytes, (long) (CHECKPOINT_FACTOR * checkpointBytes));
+    SortedMap<Integer, Long> found = store.keepNewest(bound);
+    if (isNew(found) || (isIncomplete && now - askedAt >= PAUSE_NANOS)) {
+      outdated = found;
+      askedAt = now;
+      askGroups(bound);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A comparison of the entries would visit all groups.
+  private boolean isNew(SortedMap<Integer, Long> found) {
+    return found != outdated;
+  }
+
+  private void askGroups(long bound) {
+    List<CheckpointTurns.Request> requests = new ArrayList<>();
+    List<Integer> unable = new ArrayList<>();
+    isIncomplete = false;
+    for (Map.Entry<Integer, Long> each : outdated.entrySet()) {
+      int id = each.getKey();
+      Group group = groups.get(id);
+      GroupCheckpointing parts = group == null ? null : group.checkpointing();
+      if (parts != null && !parts.checkpoints().isPossible()) {
+        unable.add(id);
+      } else if (store.last(id) > 0 && store.cleanedUpTo(id) < each.getValue()) {
+        isIncomplete = true;
+        if (parts != null) {
+          requests.add(request(id, parts.checkpoints(), each.getValue()));
+        }
+      }
+    }
+    turns.request(CheckpointTurns.Purpose.OLD_LOG, requests);
+    if (!unable.isEmpty() && !hasWarned && store.usedBytes() > 2 * bound) {
+      hasWarned = true;
+      log.warn(
+          "Group {} keeps its whole log, because a machine has no checkpoints. That holds for {}"
+              + " groups with old values. The log of this node has {} MiB, and each start reads"
+              + " and executes it. Implement StateMachine.checkpoint.",
+          unable.get(0),
+          unable.size(),
+          store.usedBytes() >> 20);
+    }
+  }
+
+  private CheckpointTurns.Request request(int id, CheckpointScheduler checkpoints, long upTo) {
+    return new CheckpointTurns.Request(
+        id,
+        checkpoints.space().roomBytes(),
+        end ->
+            loops
+                .ofGroup(id)
+                .execute(
+                    () -> {
+                      checkpoints.shortenLog(upTo);
+                      checkpoints.afterRunning(end);
+                    }));
+  }
+}

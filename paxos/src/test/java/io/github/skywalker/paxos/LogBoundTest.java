@@ -1,0 +1,252 @@
+package io.github.skywalker.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The default bound of a node's log, with groups that never reach their own distance. Rule C20. */
+@VirtualTime
+@Tag("extended")
+final class LogBoundTest {
+  private static final int SEGMENT_BYTES = 4 << 20;
+  private static final long BOUND = 3L * SEGMENT_BYTES;
+  private static final int GROUPS = 20;
+  private static final int VALUE_BYTES = 32 << 10;
+  private static final int ROUNDS_FOR_BOUND = (int) (BOUND / GROUPS / VALUE_BYTES);
+
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+  private VirtualClient client;
+  private long logBound = BOUND;
+  private boolean hasCheckpoints = true;
+  private int stateBytes;
+  private int rounds;
+  private long executed;
+  private long loads;
+
+  private final class Counter implements QueryMachine, StreamCheckpoint {
+    private long count;
+
+    @Override
+    public byte[] execute(Execution command) {
+      executed++;
+      count++;
+      return null;
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return TestCluster.bytes(Long.toString(count));
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint() {
+      return hasCheckpoints ? Optional.of(this) : Optional.empty();
+    }
+
+    @Override
+    public StreamWriter captureStream() {
+      long held = count;
+      return out -> {
+        out.writeLong(held);
+        out.write(new byte[stateBytes]);
+      };
+    }
+
+    @Override
+    public void restoreStream(DataInputStream in) throws IOException {
+      loads++;
+      count = in.readLong();
+    }
+  }
+
+  private void startCluster() throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    cluster.managedOptions =
+        managed -> managed.groupType("counter", group -> group.machine(new Counter()));
+    for (int place = 0; place < 3; place++) {
+      cluster.worlds.put(place, world());
+    }
+    cluster.startFirst(3);
+    for (int i = 0; i < GROUPS; i++) {
+      cluster.catalog(0).createGroup("g" + i, "counter", 3).join();
+    }
+    client = VirtualClient.connect(cluster.address(0), cluster.address(1), cluster.address(2));
+  }
+
+  private HookedWorld world() {
+    HookedWorld world = new HookedWorld();
+    world.logBound = logBound;
+    return world;
+  }
+
+  private void start(int place) throws IOException {
+    cluster.worlds.put(place, world());
+    cluster.start(place).ready().join();
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    cluster.close();
+  }
+
+  /** Writes one value to each group in each round. */
+  private void write(int count) {
+    for (int round = 0; round < count; round++, rounds++) {
+      List<CompletableFuture<ProposeResult>> results = new ArrayList<>();
+      for (int i = 0; i < GROUPS; i++) {
+        results.add(client.group("g" + i).propose(new byte[VALUE_BYTES]));
+      }
+      results.forEach(result -> assertEquals(Status.OK, result.join().status()));
+    }
+  }
+
+  private long logBytes(int place) {
+    try (Stream<Path> files = Files.list(cluster.dataDirectory(place).resolve("log"))) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private void awaitBoundedLog(int place) {
+    Wait.slowly(60, "a short log")
+        .until(() -> logBytes(place), bytes -> bytes <= BOUND + 3 * SEGMENT_BYTES + (1 << 20));
+  }
+
+  private void assertAllCounted(int place) {
+    for (int i = 0; i < GROUPS; i++) {
+      byte[] answer =
+          cluster.node(place).group("g" + i).query(new byte[0], ReadConsistency.LOCAL).join();
+      assertEquals(Integer.toString(rounds), ManagedCluster.text(answer));
+    }
+  }
+
+  @Test
+  void theLogAndTheReplayStayWithinTheBound() throws IOException {
+    startCluster();
+    write(5 * ROUNDS_FOR_BOUND);
+    awaitBoundedLog(0);
+    cluster.stop(0);
+    executed = 0;
+
+    start(0);
+
+    assertTrue(executed * VALUE_BYTES <= BOUND, executed + " commands");
+    assertAllCounted(0);
+  }
+
+  @Test
+  void aNodeThatWasAwayBrieflyLearnsFromTheLogAndAnotherFromCheckpoints() throws IOException {
+    startCluster();
+    write(2 * ROUNDS_FOR_BOUND);
+    cluster.stop(0);
+    write(ROUNDS_FOR_BOUND / 2);
+    awaitBoundedLog(1);
+    loads = 0;
+    start(0);
+    assertTrue(loads <= GROUPS, loads + " checkpoints, with those of the start");
+    assertAllCounted(0);
+
+    cluster.stop(0);
+    write(3 * ROUNDS_FOR_BOUND);
+    awaitBoundedLog(1);
+    awaitBoundedLog(2);
+    start(0);
+    assertAllCounted(0);
+  }
+
+  @Test
+  void aLongLogShrinksAfterAStartWithoutFurtherWrites() throws IOException {
+    logBound = Long.MAX_VALUE / 2;
+    startCluster();
+    write(5 * ROUNDS_FOR_BOUND);
+    cluster.stop(0);
+    assertTrue(logBytes(0) > 4 * BOUND);
+
+    logBound = BOUND;
+    start(0);
+
+    awaitBoundedLog(0);
+    assertAllCounted(0);
+  }
+
+  @Test
+  void theBoundGrowsWithTheCheckpoints() throws IOException {
+    stateBytes = (int) (BOUND / GROUPS);
+    startCluster();
+    write(1);
+    cluster.node(0).groups().forEach(id -> cluster.node(0).control().local().checkpoint(id).join());
+    write(3 * ROUNDS_FOR_BOUND);
+
+    Wait.slowly(25, "a longer log").throughout(() -> logBytes(0) > 2 * BOUND);
+  }
+
+  @Test
+  void aPausedCleanerKeepsTheLog() throws IOException {
+    startCluster();
+    cluster
+        .node(0)
+        .groups()
+        .forEach(id -> cluster.node(0).control().local().pauseLogCleaner(id).join());
+    write(3 * ROUNDS_FOR_BOUND);
+    Wait.slowly(25, "the whole log").throughout(() -> logBytes(0) > 2.5 * BOUND);
+
+    cluster
+        .node(0)
+        .groups()
+        .forEach(id -> cluster.node(0).control().local().resumeLogCleaner(id).join());
+
+    awaitBoundedLog(0);
+  }
+
+  @Test
+  void machinesWithoutCheckpointsKeepTheirLogAndCauseOneWarningOnEachNode() throws IOException {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.github.skywalker.paxos.controllers.disk");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      hasCheckpoints = false;
+      startCluster();
+      write(4 * ROUNDS_FOR_BOUND);
+      Wait.seconds(30).until(lines.list::size, count -> count == 3);
+      write(ROUNDS_FOR_BOUND);
+      Wait.slowly(25, "no further warning").throughout(() -> lines.list.size() == 3);
+      assertTrue(lines.list.get(0).getFormattedMessage().contains("keeps its whole log"));
+    } finally {
+      logger.detachAppender(lines);
+    }
+    cluster.stop(0);
+    start(0);
+    assertAllCounted(0);
+  }
+}
