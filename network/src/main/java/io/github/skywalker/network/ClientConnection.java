@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.ClientBacklog;
-import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.ReplyQueue;
@@ -153,18 +152,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
       throw new InvalidProtocolBufferException("too many requests");
     }
     Frame sender = new Frame(backlog.add(count, payload.length(), clock.nanos()));
-    List<GroupRequest> accepted = new ArrayList<>(requests.size());
-    for (GroupRequest whole : requests) {
-      for (GroupRequest request : Runs.fit(whole, true, maxValueBytes)) {
-        GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
-        if (refusal == null) {
-          accepted.add(request);
-        } else {
-          sender.reply(refusal);
-        }
-      }
-    }
-    visitors.received(sender, accepted);
+    visitors.received(sender, Replies.refuseTooLarge(sender, requests, maxValueBytes));
     considerReading();
   }
 

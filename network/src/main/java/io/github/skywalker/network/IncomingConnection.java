@@ -132,12 +132,14 @@ final class IncomingConnection extends Connection {
             .setMaxValueBytes(clients.maxValueBytes())
             .setNamesNodes(hello.getClient())
             .setTakesRuns(hello.getClient())
+            .setRelays(hello.getClient())
             .build();
     if (hello.getClient()) {
       open();
       incomingConnections.ended(this, null);
       String name = peerName().replace("a connection", "a client");
-      String certifiedName = clients.hasPolicy() ? nameOfClient() : "";
+      // A node without a policy needs the name too, for the nodes to which it relays.
+      String certifiedName = flawOfClientCertificate(true) == null ? nameOfClient() : "";
       clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
     } else {
       channel()

@@ -75,6 +75,7 @@ public final class VirtualDialer implements ClientTransport {
               .setMaxValueBytes(managed.get().maxClientValueBytes())
               .setNamesNodes(true)
               .setTakesRuns(true)
+              .setRelays(true)
               .build();
       tell(() -> listener.opened(answer));
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a client. It connects to a node when a request is first sent there. It also
- * keeps one connection while it is idle, to learn of new nodes. Rules J5, J6.
+ * keeps one connection while it is idle, to learn of new nodes. {@link Routes} decides whether a
+ * connection is direct or relayed. Rules J5, J6.
  *
  * <p>Thread: the client's loop, unless a method says otherwise.
  */
@@ -48,6 +49,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final RunLoop loop;
   private final Clock clock;
   private final ClientTransport transport;
+  private final Routes routes;
   private final KnownNodes nodes;
   private final ClusterChoice cluster;
   private final String zone;
@@ -74,6 +76,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.transport = transport;
     this.nodes = new KnownNodes(clock, options.addresses());
     this.cluster = new ClusterChoice(options.clusterId());
+    this.routes = new Routes(loop, clock, transport, nodes, cluster, this::redial);
     this.zone = options.zone();
     this.maxQueuedBytes = options.limits().bytes();
     this.turn = Long.hashCode(options.seed());
@@ -147,7 +150,7 @@ public final class ClientDestinations implements Destinations<Address> {
   /** Closes all connections. */
   public void close() {
     isClosed = true;
-    transport.close();
+    routes.close();
   }
 
   /* Learning of nodes. */
@@ -179,6 +182,13 @@ public final class ClientDestinations implements Destinations<Address> {
         var unused = connectionTo(next);
         return;
       }
+    }
+  }
+
+  /** Connects to the configured addresses if no connection is open. They may be the only way. */
+  private void redial() {
+    if (!isClosed && connections.values().stream().noneMatch(Connection::isOpen)) {
+      nodes.configured().stream().filter(nodes::mayTry).forEach(this::connectionTo);
     }
   }
 
@@ -236,7 +246,7 @@ public final class ClientDestinations implements Destinations<Address> {
 
   @Override
   public @Nullable Address find(Member node) {
-    Address address = KnownNodes.addressOf(node);
+    Address address = nodes.learn(node);
     if (address == null || !nodes.hasFailed(address)) {
       return address;
     }
@@ -305,7 +315,7 @@ public final class ClientDestinations implements Destinations<Address> {
 
     Connection(Address node) {
       this.node = node;
-      this.line = transport.connect(node, this);
+      this.line = routes.connect(node, this);
       if (!nodes.contains(node)) {
         nodes.learn(node);
       }
@@ -336,7 +346,7 @@ public final class ClientDestinations implements Destinations<Address> {
     void askForNodes() {
       if (namesNodes) {
         owesNodes = true;
-        send(GroupRequest.newBuilder().setKind(GroupRequest.Kind.NODES).build());
+        send(DirectLine.ASK_FOR_NODES);
       } else if (refreshes - namedAt >= PERIODS_PER_VISIT && !isVisited) {
         isVisited = true;
         namedAt = refreshes;

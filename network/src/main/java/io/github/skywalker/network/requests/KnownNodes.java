@@ -21,6 +21,9 @@ final class KnownNodes {
   /** The most nodes, besides the configured ones, that are remembered. */
   private static final int MAX_LEARNED = 64;
 
+  /** Ends the host of an address that is never dialled. No real name has this domain. */
+  private static final String NO_HOST = ".invalid";
+
   private record Failure(String reason, long atNanos) {}
 
   private final Clock clock;
@@ -30,13 +33,19 @@ final class KnownNodes {
   /** The nodes that were named last, the newest at the end. */
   private final Set<Address> learned = new LinkedHashSet<>();
 
+  /** The ids of the learned nodes. A node that has moved has only its last address here. */
+  private final Map<Address, Integer> ids = new HashMap<>();
+
+  /** The node behind each open connection for which {@link #isDetour} holds. */
+  private final Map<Address, Integer> detours = new HashMap<>();
+
   KnownNodes(Clock clock, List<Address> configured) {
     this.clock = clock;
     this.configured = configured;
   }
 
   /** Returns the address of a node that a message names; null if it is invalid. */
-  static @Nullable Address addressOf(Member node) {
+  private static @Nullable Address addressOf(Member node) {
     boolean isValid = !node.getHost().isBlank() && node.getPort() >= 1 && node.getPort() <= 65_535;
     return isValid ? new Address(node.getHost(), node.getPort()) : null;
   }
@@ -55,24 +64,63 @@ final class KnownNodes {
 
   /** Remembers the nodes that a node of the client's cluster has named. */
   void learn(List<Member> named) {
-    for (Member each : named) {
-      Address node = addressOf(each);
-      if (node != null) {
-        learn(node);
-      }
+    named.forEach(this::learn);
+  }
+
+  /** Remembers a node, and returns its address for requests; null if that is invalid. */
+  @Nullable Address learn(Member named) {
+    Address node = addressOf(named);
+    if (node == null) {
+      return null;
     }
+    if (detours.getOrDefault(node, named.getNode()) != named.getNode()) {
+      node = new Address("node-" + named.getNode() + NO_HOST, node.port());
+    }
+    learn(node);
+    if (idAt(node) != named.getNode()) {
+      ids.values().remove(named.getNode());
+      ids.put(node, named.getNode());
+    }
+    return node;
+  }
+
+  /** Returns the id of the node that was last named with an address; 0 if there is none. */
+  int idAt(Address node) {
+    return ids.getOrDefault(node, 0);
+  }
+
+  /** Whether an address only stands for a node whose own address leads to another one. */
+  static boolean isStandIn(Address node) {
+    return node.host().startsWith("node-") && node.host().endsWith(NO_HOST);
+  }
+
+  /** Notes the node that has answered at an address, until {@link #failed}. */
+  void reached(Address node, Member answering) {
+    if (answering.getNode() == 0 || node.equals(addressOf(answering))) {
+      detours.remove(node);
+    } else {
+      detours.put(node, answering.getNode());
+    }
+  }
+
+  /** Whether the node that has answered at an address states another one, as behind a balancer. */
+  boolean isDetour(Address node) {
+    return detours.containsKey(node);
   }
 
   void learn(Address node) {
     learned.remove(node);
     learned.add(node);
     if (learned.size() > MAX_LEARNED) {
-      learned.remove(learned.iterator().next());
+      Address oldest = learned.iterator().next();
+      learned.remove(oldest);
+      ids.remove(oldest);
       failures.keySet().removeIf(failed -> !contains(failed));
     }
   }
 
   void failed(Address node, String reason) {
+    detours.remove(node);
     failures.put(node, new Failure(reason, clock.nanos()));
   }
 

@@ -33,6 +33,11 @@ public record OutgoingReply(
     return new OutgoingReply(message, null, ended -> {});
   }
 
+  /** Returns this reply with another message. The new object owns the output. */
+  public OutgoingReply with(GroupReply other) {
+    return new OutgoingReply(other, output, onEnd);
+  }
+
   /** Returns the size of the large output; 0 if there is none. */
   public int outputBytes() {
     return output == null ? 0 : output.length();

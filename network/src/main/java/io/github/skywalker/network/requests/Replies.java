@@ -4,6 +4,8 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,23 @@ public final class Replies {
                 + option
                 + "); got "
                 + bytes);
+  }
+
+  /** Refuses the requests of a client whose values are too large, and returns the others. */
+  public static List<GroupRequest> refuseTooLarge(
+      Requester client, List<GroupRequest> requests, int maxValueBytes) {
+    List<GroupRequest> accepted = new ArrayList<>(requests.size());
+    for (GroupRequest whole : requests) {
+      for (GroupRequest request : Runs.fit(whole, true, maxValueBytes)) {
+        GroupReply refusal = tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
+        if (refusal == null) {
+          accepted.add(request);
+        } else {
+          client.reply(refusal);
+        }
+      }
+    }
+    return accepted;
   }
 
   /** Whether a reply says that a majority of the group has failed at a command. Rule K2. */

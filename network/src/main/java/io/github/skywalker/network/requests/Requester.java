@@ -20,6 +20,11 @@ public interface Requester {
     return 0;
   }
 
+  /** Is equal for all requests that a client sends to this node on one way. */
+  default Object connection() {
+    return owner();
+  }
+
   /** Whether the sender is a client whose connection has ended, so that it gets no reply. */
   default boolean isGone() {
     return false;

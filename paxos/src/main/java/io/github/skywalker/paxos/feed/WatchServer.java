@@ -29,7 +29,7 @@ public final class WatchServer {
   private static final long TICK_NANOS = 1_000_000_000;
 
   /** A client is known by its connection, so that it has only one line. */
-  private record Subscriber(boolean isClient, long id) {}
+  private record Subscriber(boolean isClient, Object id) {}
 
   final RunLoop loop;
   final Executor background;
@@ -72,7 +72,7 @@ public final class WatchServer {
 
   private void serve(Requester from, GroupRequest poll) {
     Subscriber key =
-        new Subscriber(from.isClient(), from.isClient() ? from.owner() : poll.getSession());
+        new Subscriber(from.isClient(), from.isClient() ? from.connection() : poll.getSession());
     WatchLine line = lines.get(key);
     if (poll.getSequence() == 1 && (line == null || line.id != poll.getAttempt())) {
       if (line != null) {

@@ -4,7 +4,6 @@ import io.github.skywalker.network.Visitors;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.controllers.replicas.FormerVotes;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
-import io.github.skywalker.paxos.managed.requests.RequestServer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.NodeCard;
@@ -18,7 +17,6 @@ public final class ManagedMessages implements Visitors {
   private final FormerVotes votes;
   private final Joining joining;
   private final Surveys surveys;
-  private final RequestServer server;
 
   ManagedMessages(RunLoop loop, ManagedParts parts) {
     this.loop = loop;
@@ -26,7 +24,6 @@ public final class ManagedMessages implements Visitors {
     this.votes = parts.votes();
     this.joining = parts.joining();
     this.surveys = parts.surveys();
-    this.server = parts.server();
   }
 
   /** Takes requests, surveys or answers of another node. */
@@ -56,6 +53,6 @@ public final class ManagedMessages implements Visitors {
 
   @Override
   public void received(Requester client, List<GroupRequest> requests) {
-    server.received(client, requests);
+    routers.received(client, requests);
   }
 }

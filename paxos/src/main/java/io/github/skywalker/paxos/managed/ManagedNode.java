@@ -165,8 +165,7 @@ public final class ManagedNode {
             groups,
             cluster,
             surveys,
-            newGroups,
-            server);
+            newGroups);
     this.management = new ManagementLoop(resources, network, parts);
     this.health = new ManagedHealth(clock, parts, management, nearest);
     this.messages = new ManagedMessages(loop, parts);

@@ -18,7 +18,6 @@ import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.requests.FeedRequests;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
-import io.github.skywalker.paxos.managed.requests.RequestServer;
 
 /** The parts of a managed node that its loop, its health and its messages share. */
 record ManagedParts(
@@ -47,5 +46,4 @@ record ManagedParts(
     HostedGroups groups,
     JoinedCluster cluster,
     Surveys surveys,
-    NewGroups newGroups,
-    RequestServer server) {}
+    NewGroups newGroups) {}

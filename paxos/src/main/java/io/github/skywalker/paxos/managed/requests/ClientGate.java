@@ -51,7 +51,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
       case PROBE -> checkProbe(from, request);
       case FEED_POLL -> true; // FeedRequests checks each watch, again and again.
       case NODES -> true; // The answer has only the addresses of nodes.
-      case NO_KIND, UNRECOGNIZED -> refuse(from, refusal(request, Replies.INVALID_KIND));
+      case RELAYED, NO_KIND, UNRECOGNIZED -> refuse(from, refusal(request, Replies.INVALID_KIND));
     };
   }
 

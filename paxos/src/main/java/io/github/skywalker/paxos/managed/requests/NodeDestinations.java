@@ -160,7 +160,7 @@ final class NodeDestinations implements Destinations<Integer> {
   }
 
   /** Copies the values, because a message can wait for its connection until after the timeout. */
-  private static EncodedEnvelope encode(List<GroupRequest> part) {
+  static EncodedEnvelope encode(List<GroupRequest> part) {
     Envelope message =
         Envelope.newBuilder().setRequests(GroupRequests.newBuilder().addAllRequests(part)).build();
     return new EncodedEnvelope(message.toByteArray(), 0, new byte[0]);

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
@@ -62,7 +63,8 @@ public final class NodeRouters {
   private final NodeResources resources;
   private final Loops loops;
   private final Network network;
-  private final RequestServer server;
+  private final RelayServer relayServer;
+  private final Relay relay;
   private final List<Shard> shards = new ArrayList<>();
 
   /** Has its own bounds, and runs no code of the application. */
@@ -85,7 +87,6 @@ public final class NodeRouters {
     this.resources = resources;
     this.loops = resources.loops();
     this.network = network;
-    this.server = server;
     long seed =
         Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
             ^ resources.world().seed();
@@ -122,6 +123,8 @@ public final class NodeRouters {
     this.groups = new GroupsInCatalog(view, options.lease().multipliedBy(2));
     this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
+    this.relayServer = new RelayServer(resources, view, server);
+    this.relay = new Relay(resources, network, view, server, seed);
   }
 
   private Shard shardOf(int group) {
@@ -162,19 +165,27 @@ public final class NodeRouters {
     return watches;
   }
 
+  /** Takes the requests of a client. Thread: the loop of its connection. */
+  public void received(Requester client, List<GroupRequest> requests) {
+    relay.received(client, requests);
+  }
+
   /** Takes requests or replies of another node. Thread: network loop. */
   public void received(int node, Envelope message) {
     if (message.hasRequests()) {
-      server.received(
+      relayServer.received(
+          node,
           peers.computeIfAbsent(node, id -> new PeerReplies(id, network, resources)),
           message.getRequests().getRequestsList());
       return;
     }
     Map<Integer, List<Reply>> byLoop = new HashMap<>();
     for (GroupReply reply : message.getReplies().getRepliesList()) {
-      byLoop
-          .computeIfAbsent(loops.indexOfGroup(reply.getGroup()), none -> new ArrayList<>())
-          .add(Reply.of(reply, resources.storage().results()::hold));
+      if (!relay.takes(node, reply)) {
+        byLoop
+            .computeIfAbsent(loops.indexOfGroup(reply.getGroup()), none -> new ArrayList<>())
+            .add(Reply.of(reply, resources.storage().results()::hold));
+      }
     }
     byLoop.forEach(
         (index, replies) -> shards.get(index).loop.execute(() -> received(index, node, replies)));
@@ -197,6 +208,7 @@ public final class NodeRouters {
 
   public void disconnected(int node) {
     peers.remove(node);
+    relay.disconnected(node);
     String why = resources.labels().in("node " + node + " is not connected");
     for (Shard shard : shards) {
       shard.loop.execute(() -> shard.all.forEach(router -> router.unreachable(node, why)));

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 final class QueryTurns {
   /** The queries of a sender wait while its answers use more than this fraction of the store. */
-  private static final int SHARE = 4;
+  static final int SHARE = 4;
 
   /** The result of a read that has not asked the machine. */
   private static final Object NOT_ASKED = new Object();
@@ -93,7 +93,7 @@ final class QueryTurns {
         ReadConsistency consistency,
         Supplier<Reading<byte[]>> query) {
       this.from = from;
-      this.sender = from.isClient() ? from.owner() : from;
+      this.sender = from.isClient() ? from.connection() : from;
       this.id = request.id();
       this.attempt = request.attempt();
       this.group = group;

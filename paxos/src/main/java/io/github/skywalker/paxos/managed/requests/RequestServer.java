@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.requests;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.GroupKey;
@@ -99,7 +100,8 @@ public final class RequestServer {
       case FEED_POLL -> (from, request, refusal) -> feeds.watches.received(from, request);
       case PROBE -> (from, request, refusal) -> from.reply(answerProbe(from, request));
       case NODES -> (from, request, refusal) -> from.reply(runningNodes(request));
-      case NO_KIND, UNRECOGNIZED -> (from, request, refusal) -> refuseKind(from, request);
+      // RelayServer unpacks the requests that another node has relayed.
+      case RELAYED, NO_KIND, UNRECOGNIZED -> (from, request, refusal) -> refuseKind(from, request);
     };
   }
 
@@ -249,6 +251,8 @@ public final class RequestServer {
 
   private GroupReply runningNodes(GroupRequest request) {
     GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RUNNING_NODES);
+    Group catalog = view.local(Catalog.GROUP);
+    reply.setIsCutOff(catalog == null || !view.reachesMajority(catalog));
     view.runningNodes()
         .filter(node -> !node.getWitness())
         .limit(MAX_NAMED_NODES)

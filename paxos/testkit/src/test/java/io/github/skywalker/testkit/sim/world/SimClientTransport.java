@@ -119,6 +119,7 @@ public final class SimClientTransport implements ClientTransport {
                     .setMaxValueBytes(MAX_VALUE_BYTES)
                     .setNamesNodes(true)
                     .setTakesRuns(true)
+                    .setRelays(true)
                     .build();
             if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
               fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));

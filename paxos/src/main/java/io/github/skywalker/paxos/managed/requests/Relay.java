@@ -1,0 +1,253 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.network.requests.OutgoingReply;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.requests.RelayTickets.Ticket;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.RelayedRequests;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Takes the requests of clients, and passes on those that name another node. It neither repeats nor
+ * numbers them: the client's sessions end at the group, as on a direct connection. Rule E17.
+ *
+ * <p>Thread: any.
+ */
+final class Relay {
+  /** Relayed requests use this fraction of the queue to a node, which votes and values use too. */
+  private static final int SHARE = 4;
+
+  private static final long MIN_BYTES = 1 << 20;
+  private static final long CHECK_NANOS = 1_000_000_000;
+
+  /** Identifies a client at the node that serves it. A balancer may use one port for two nodes. */
+  record Way(int relay, long owner) {}
+
+  private final Network network;
+  private final ClusterView view;
+  private final RequestServer server;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final boolean hasPolicy;
+  private final int maxPartBytes;
+  private final RelayTickets tickets;
+  private final RelayedReplies replies;
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+
+  Relay(
+      NodeResources resources, Network network, ClusterView view, RequestServer server, long seed) {
+    NodeOptions options = resources.options();
+    this.network = network;
+    this.view = view;
+    this.server = server;
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.hasPolicy = options.managed().orElseThrow().clientPolicy().isPresent();
+    this.maxPartBytes = options.maxFrameBytes() / 2 + Batches.MAX_BYTES;
+    this.tickets = new RelayTickets(Math.max(MIN_BYTES, options.maxOutgoingBytes() / SHARE), seed);
+    this.replies = new RelayedReplies(resources.storage().results(), options.maxResultBytes());
+  }
+
+  /* Requests. */
+
+  void received(Requester client, List<GroupRequest> requests) {
+    int start = 0;
+    for (int end = 1; end <= requests.size(); end++) {
+      if (end == requests.size() || !belongTogether(requests.get(start), requests.get(end))) {
+        route(client, requests.subList(start, end));
+        start = end;
+      }
+    }
+  }
+
+  private static boolean belongTogether(GroupRequest first, GroupRequest next) {
+    return next.getRelayTo() == first.getRelayTo()
+        && (first.getRelayTo() == 0
+            || (first.getSequence() > 0
+                && next.getSequence() > 0
+                && next.getAttempt() == first.getAttempt()));
+  }
+
+  private void route(Requester client, List<GroupRequest> requests) {
+    int node = requests.get(0).getRelayTo();
+    if (node == 0) {
+      server.received(client, requests);
+    } else if (node == view.self()) {
+      server.received(new OwnClient(client, node), requests);
+    } else {
+      Batches.split(requests, part -> send(client, node, part));
+    }
+  }
+
+  private void send(Requester client, int node, List<GroupRequest> part) {
+    GroupRequest first = part.get(0);
+    GroupReply.Builder refusal =
+        Replies.to(first, GroupReply.Kind.RETRY)
+            .setRelayedFrom(node)
+            .setFurther(part.stream().mapToInt(Runs::count).sum() - 1);
+    if (first.getSerializedSize() > maxPartBytes) { // Such a request is alone in its part.
+      String why = "a relayed request has at most half of NodeOptions.maxFrameBytes";
+      refusal.setKind(GroupReply.Kind.REFUSED).setStatus(Status.TOO_LARGE.name());
+      client.reply(refusal.setDetail(why).build());
+      return;
+    }
+    if (!reaches(node)) {
+      client.reply(refusal.setIsUnreachable(true).setDetail(notConnected(node)).build());
+      return;
+    }
+    Ticket ticket = tickets.open(node, client, part, clock.nanos());
+    if (ticket == null) {
+      String why =
+          "node " + view.self() + " relays too many requests (NodeOptions.maxOutgoingBytes)";
+      refusal.setStatus(Status.OVERLOADED.name());
+      client.reply(refusal.setDetail(view.labels().in(why)).build());
+      return;
+    }
+    checkLater();
+    network.sendEncoded(node, NodeDestinations.encode(List.of(pack(ticket, part))), false);
+  }
+
+  /**
+   * A node of version 0.6.0 refuses this kind. It would serve plain requests as those of a node.
+   */
+  private GroupRequest pack(Ticket ticket, List<GroupRequest> part) {
+    RelayedRequests relayed =
+        RelayedRequests.newBuilder()
+            .addAllRequests(part)
+            .setClientName(ticket.client.clientName())
+            .setOwner(ticket.client.owner())
+            .setHasPolicy(hasPolicy)
+            .build();
+    return GroupRequest.newBuilder()
+        .setKind(GroupRequest.Kind.RELAYED)
+        .setAttempt(ticket.id)
+        .setValue(relayed.toByteString())
+        .build();
+  }
+
+  private boolean reaches(int node) {
+    return view.catalog().node(node) != null && view.isUp(node);
+  }
+
+  private String notConnected(int node) {
+    return view.labels().in("node " + view.self() + " is not connected to node " + node);
+  }
+
+  /* Replies. */
+
+  /** Takes a reply of another node. Returns false if it answers a request of this node. */
+  boolean takes(int node, GroupReply reply) {
+    if (reply.getTicket() == 0) {
+      return reply.getDetail().equals(Replies.INVALID_KIND)
+          && refused(
+              node,
+              reply.getAttempt(),
+              view.labels().in("node " + node + " runs a version before 0.7.0. Upgrade it"));
+    }
+    if (reply.getIsUnreachable()) {
+      var unused = refused(node, reply.getTicket(), reply.getDetail());
+      return true;
+    }
+    Ticket ticket = tickets.answered(node, reply, clock.nanos());
+    if (ticket != null) {
+      replies.pass(ticket, reply);
+    }
+    return true;
+  }
+
+  private boolean refused(int node, long id, String why) {
+    Ticket ticket = tickets.end(node, id);
+    if (ticket != null) {
+      fail(ticket, true, why);
+    }
+    return ticket != null;
+  }
+
+  void disconnected(int node) {
+    tickets.endAt(each -> each == node).forEach(ticket -> fail(ticket, true, notConnected(node)));
+  }
+
+  /** Answers the rest of a ticket, since the connection of a client counts unanswered requests. */
+  private static void fail(Ticket ticket, boolean isUnreachable, String why) {
+    ticket.client.reply(
+        ticket
+            .retry()
+            .setRelayedFrom(ticket.node)
+            .setIsUnreachable(isUnreachable)
+            .setDetail(why)
+            .build());
+  }
+
+  private void checkLater() {
+    if (!isCheckDue.get() && isCheckDue.compareAndSet(false, true)) {
+      loop.at(clock.nanos() + CHECK_NANOS, this::check);
+    }
+  }
+
+  private void check() {
+    isCheckDue.set(false);
+    tickets
+        .endAt(node -> !reaches(node))
+        .forEach(ticket -> fail(ticket, true, notConnected(ticket.node)));
+    tickets
+        .endLost(clock.nanos())
+        .forEach(ticket -> fail(ticket, false, "a relayed request or its reply is lost"));
+    if (!tickets.isEmpty()) {
+      checkLater();
+    }
+  }
+
+  /** A client that names this node, because it does not reach the node's own address. */
+  private record OwnClient(Requester client, int self) implements Requester {
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public String clientName() {
+      return client.clientName();
+    }
+
+    @Override
+    public long owner() {
+      return client.owner();
+    }
+
+    @Override
+    public Object connection() {
+      return new Way(self, client.owner());
+    }
+
+    @Override
+    public boolean isGone() {
+      return client.isGone();
+    }
+
+    @Override
+    public void reply(GroupReply reply) {
+      client.reply(marked(reply));
+    }
+
+    @Override
+    public void replyWhenRoom(OutgoingReply reply) {
+      client.replyWhenRoom(reply.with(marked(reply.message())));
+    }
+
+    private GroupReply marked(GroupReply reply) {
+      return reply.toBuilder().setRelayedFrom(self).build();
+    }
+  }
+}

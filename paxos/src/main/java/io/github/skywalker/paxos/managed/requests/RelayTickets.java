@@ -1,0 +1,176 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The relayed requests of all clients of a node that wait for their replies, up to one bound. Rule
+ * Q20.
+ *
+ * <p>Thread: any. All fields are guarded by this object.
+ */
+final class RelayTickets {
+  /** A client probes a silent node at least three times in this time, if it still waits. */
+  static final long LOST_NANOS = 15_000_000_000L;
+
+  /** Counts for each request besides its size, so that the bound also limits their number. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  /** Consecutive requests of one attempt of a client. */
+  static final class Ticket {
+    final long id;
+    final int node;
+    final Requester client;
+    final boolean isPoll;
+    private final GroupReply retry;
+    private final Object share;
+    private final long bytes;
+    private final long sentAt;
+    private int unanswered;
+
+    private Ticket(long id, int node, Requester client, List<GroupRequest> requests, long now) {
+      GroupRequest first = requests.get(0);
+      this.id = id;
+      this.node = node;
+      this.client = client;
+      this.isPoll = first.getKind() == GroupRequest.Kind.FEED_POLL;
+      this.retry = Replies.to(first, GroupReply.Kind.RETRY).build();
+      this.share =
+          switch (first.getKind()) {
+            case PROBE, NODES, FEED_POLL -> first.getKind();
+            default -> GroupKey.of(first);
+          };
+      this.bytes =
+          requests.stream().mapToLong(each -> each.getSerializedSize() + OVERHEAD_BYTES).sum();
+      this.sentAt = now;
+      this.unanswered = requests.stream().mapToInt(Runs::count).sum();
+    }
+
+    /** Begins the one reply to all unanswered requests of a ticket that has ended. */
+    GroupReply.Builder retry() {
+      return retry.toBuilder().setFurther(unanswered - 1);
+    }
+  }
+
+  /** The open tickets of one attempt, and the last sign that its node works on it. */
+  private static final class Attempt {
+    int tickets;
+    long heardAt;
+  }
+
+  private final long maxBytes;
+  private final Map<Long, Ticket> tickets = new LinkedHashMap<>();
+  private final Map<Long, Attempt> attempts = new HashMap<>();
+  private final Map<Object, Long> shares = new HashMap<>();
+  private long bytes;
+  private long lastId;
+
+  /**
+   * Creates an empty table.
+   *
+   * @param seed must differ between the starts of a node, so that no late reply reaches another
+   *     client
+   */
+  RelayTickets(long maxBytes, long seed) {
+    this.maxBytes = maxBytes;
+    this.lastId = seed >>> 2; // No id is 0.
+  }
+
+  /**
+   * Returns a new ticket; null if there is no room. A group holds at most as much as is still free,
+   * so one that does not answer leaves room for the others.
+   */
+  synchronized @Nullable Ticket open(
+      int node, Requester client, List<GroupRequest> requests, long now) {
+    Ticket ticket = new Ticket(++lastId, node, client, requests, now);
+    if (shares.getOrDefault(ticket.share, 0L) >= maxBytes - bytes) {
+      return null;
+    }
+    tickets.put(ticket.id, ticket);
+    shares.merge(ticket.share, ticket.bytes, Long::sum);
+    bytes += ticket.bytes;
+    Attempt attempt = attempts.computeIfAbsent(ticket.retry.getAttempt(), first -> new Attempt());
+    if (attempt.tickets++ == 0) {
+      attempt.heardAt = now;
+    }
+    return ticket;
+  }
+
+  /** Counts a reply, and returns its ticket; null if the reply is late or a duplicate. */
+  synchronized @Nullable Ticket answered(int node, GroupReply reply, long now) {
+    Ticket ticket = tickets.get(reply.getTicket());
+    if (ticket == null || ticket.node != node || Runs.count(reply) > ticket.unanswered) {
+      return null;
+    }
+    if (reply.getKind() != GroupReply.Kind.NOT_WORKING) {
+      attemptOf(ticket).heardAt = now;
+    }
+    ticket.unanswered -= Runs.count(reply);
+    if (ticket.unanswered == 0) {
+      remove(ticket);
+    }
+    return ticket;
+  }
+
+  /** Ends a ticket, and returns it; null if it is not open. */
+  synchronized @Nullable Ticket end(int node, long id) {
+    Ticket ticket = tickets.get(id);
+    if (ticket == null || ticket.node != node) {
+      return null;
+    }
+    remove(ticket);
+    return ticket;
+  }
+
+  /** Ends the tickets of some nodes, and returns them. */
+  synchronized List<Ticket> endAt(IntPredicate nodes) {
+    return endIf(ticket -> nodes.test(ticket.node));
+  }
+
+  /** Ends the tickets whose requests or replies are lost, and returns them. */
+  synchronized List<Ticket> endLost(long now) {
+    // Only a request to a group can take long. Those of other kinds may share the id of an attempt.
+    return endIf(
+        ticket ->
+            now - ticket.sentAt > LOST_NANOS
+                && (!(ticket.share instanceof GroupKey)
+                    || now - attemptOf(ticket).heardAt > LOST_NANOS));
+  }
+
+  synchronized boolean isEmpty() {
+    return tickets.isEmpty();
+  }
+
+  private List<Ticket> endIf(Predicate<Ticket> condition) {
+    List<Ticket> ended = tickets.values().stream().filter(condition).toList();
+    ended.forEach(this::remove);
+    return ended;
+  }
+
+  private Attempt attemptOf(Ticket ticket) {
+    return requireNonNull(attempts.get(ticket.retry.getAttempt()));
+  }
+
+  private void remove(Ticket ticket) {
+    tickets.remove(ticket.id);
+    bytes -= ticket.bytes;
+    shares.merge(
+        ticket.share, -ticket.bytes, (held, less) -> held + less == 0 ? null : held + less);
+    if (--attemptOf(ticket).tickets == 0) {
+      attempts.remove(ticket.retry.getAttempt());
+    }
+  }
+}
