@@ -31,6 +31,7 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.MessageCall;
+import io.github.skywalker.proto.RelayedRequests;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -121,6 +122,9 @@ final class TenantRequestsTest {
       try (Connection other = new Connection(place, "ä a+")) {
         for (Sample sample : samples()) {
           check(sample, other.ask(sample.request));
+          for (int served = 0; served < 3; served++) {
+            check(sample, other.ask(sample.request.clone().setRelayTo(cluster.id(served))));
+          }
         }
       }
     }
@@ -132,6 +136,8 @@ final class TenantRequestsTest {
       for (Sample sample : samples()) {
         String reply = owner.ask(sample.request).toString();
         assertFalse(reply.contains(DENIED), sample + reply);
+        String relayed = owner.ask(sample.request.clone().setRelayTo(cluster.id(1))).toString();
+        assertFalse(relayed.contains(DENIED), sample + relayed);
       }
     }
   }
@@ -165,6 +171,11 @@ final class TenantRequestsTest {
       case PROBE -> toGroup(request.setSequence(-1), Expected.NOTHING);
       case NODES -> toGroup(request, Expected.NOTHING);
       case NO_KIND, UNRECOGNIZED -> toGroup(request, Expected.REFUSAL);
+      case RELAYED -> {
+        RelayedRequests.Builder asOwner = RelayedRequests.newBuilder().setClientName("b");
+        asOwner.addRequestsBuilder().setKind(GroupRequest.Kind.OPEN).setGroup(group);
+        yield toGroup(request.setValue(asOwner.build().toByteString()), Expected.REFUSAL);
+      }
       case CREATE_GROUP ->
           toCatalog(
               request,

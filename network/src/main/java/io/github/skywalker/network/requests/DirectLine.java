@@ -44,6 +44,14 @@ final class DirectLine implements Line {
     return hello == null ? 0 : hello.getCard().getNode().getMember().getNode();
   }
 
+  /** Whether a reply only shows that the connection works, and so concerns all its lines. */
+  static boolean isSignOfLife(GroupReply reply) {
+    return reply.getKind() == GroupReply.Kind.RUNNING_NODES
+        && reply.getNodesCount() == 0
+        && reply.getRelayedFrom() == 0
+        && !reply.getIsCutOff();
+  }
+
   boolean canRelay() {
     return hello != null && hello.getRelays();
   }
@@ -91,6 +99,11 @@ final class DirectLine implements Line {
 
     @Override
     public void received(List<GroupReply> replies) {
+      for (GroupReply reply : replies) {
+        if (isSignOfLife(reply)) {
+          List.copyOf(relayed.values()).forEach(line -> line.heard(reply));
+        }
+      }
       if (replies.stream().allMatch(reply -> reply.getRelayedFrom() == 0)) {
         listener.received(replies);
         return;
@@ -128,6 +141,12 @@ final class DirectLine implements Line {
     RelayedLine(int node, Listener listener) {
       this.node = node;
       this.listener = listener;
+    }
+
+    void heard(GroupReply signOfLife) {
+      if (isOpen && !isClosed) {
+        listener.received(List.of(signOfLife));
+      }
     }
 
     void received(List<GroupReply> replies) {

@@ -262,7 +262,7 @@ final class Routes implements ClientTransport {
       @Override
       public void received(List<GroupReply> replies) {
         for (GroupReply reply : replies) {
-          if (reply.getKind() == GroupReply.Kind.RUNNING_NODES) {
+          if (reply.getKind() == GroupReply.Kind.RUNNING_NODES && !DirectLine.isSignOfLife(reply)) {
             told(reply.getIsCutOff());
           }
         }

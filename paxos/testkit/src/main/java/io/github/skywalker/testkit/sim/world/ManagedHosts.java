@@ -128,6 +128,7 @@ public final class ManagedHosts {
         ManagedOptions.builder()
             .address(address(host))
             .zone(zone(host))
+            .maxClients(Integer.MAX_VALUE)
             .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
             .foundingDelay(Duration.ofNanos(foundingNanos()))
             .replaceAfter(Duration.ofNanos(replaceNanos()))

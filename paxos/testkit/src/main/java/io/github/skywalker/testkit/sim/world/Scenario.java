@@ -137,6 +137,9 @@ public enum Scenario {
   /** The zones of a managed cluster are far apart, and masters move; see {@code ZonesRun}. */
   ZONES,
 
+  /** A client reaches a managed cluster only through a balancer; see {@code BalancersRun}. */
+  BALANCERS,
+
   /** Like {@link #MANAGED}, with transfers between groups and subscribers; see {@code FeedsRun}. */
   FEEDS,
 
@@ -192,6 +195,7 @@ public enum Scenario {
         || this == REPAIRS
         || this == SIZES
         || this == ZONES
+        || this == BALANCERS
         || this == COORDINATION
         || this == REBUILDS
         || this == PROMISES
@@ -490,7 +494,7 @@ public enum Scenario {
               .no("no forwarding")
               .part("load", 0.2, 0.6);
       case ZONES -> SIZES.bias().no("asymmetric");
-      case SENDERS, CATALOGS, REPAIRS, SIZES ->
+      case SENDERS, BALANCERS, CATALOGS, REPAIRS, SIZES ->
           small()
               .always(Fault.CHANGES)
               .part("cluster", 0, 0)
@@ -698,6 +702,7 @@ public enum Scenario {
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
       case ORCHESTRATORS -> List.of("faults in a rollout", "rows that outlast a rollout");
+      case BALANCERS -> List.of("steps of managed scripts", "connections through a balancer");
       case PROMISES, OUTAGES -> List.of("steps of managed scripts");
       case COORDINATION ->
           List.of(

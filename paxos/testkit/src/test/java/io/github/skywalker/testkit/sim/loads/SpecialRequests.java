@@ -136,7 +136,7 @@ public final class SpecialRequests {
     propose(host, group.id, 0, false);
     propose(host, group.id, 0, false);
     ClientProcess client =
-        new ClientProcess(script, script.hosts, new RequestRouter.Limits(1_000, 1 << 20));
+        ClientProcess.ofAllHosts(script, new RequestRouter.Limits(1_000, 1 << 20));
     int[] waiting = {1 + random.nextInt(MAX_BURST)};
     for (int left = waiting[0]; left > 0; left--) {
       int number = clients.announce(group.id, client, 0, false);

@@ -95,7 +95,7 @@ public final class Subscribers {
     this.bookings = bookings;
     this.options = options;
     this.process =
-        new ClientProcess(script, script.hosts, new RequestRouter.Limits(1_000, 1 << 20));
+        ClientProcess.ofAllHosts(script, new RequestRouter.Limits(1_000, 1 << 20));
     this.client = new Home("the client", process.feeds(), () -> true, Runnable::run);
   }
 

@@ -39,6 +39,9 @@ final class ManagedScript {
 
   static final String TYPE = "counter";
 
+  /** The only client that may use the groups whose names begin with "forbidden". */
+  static final String ADMIN = "admin";
+
   /** The replica of a group on a host. */
   record Place(Host host, int group) {}
 
@@ -97,6 +100,7 @@ final class ManagedScript {
         ManagedOptions.builder()
             .address(ManagedHosts.address(host))
             .zone(zone(host))
+            .maxClients(Integer.MAX_VALUE)
             .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
             .foundingDelay(Duration.ofNanos(script.swarm.leaseNanos / 2))
             .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
@@ -108,7 +112,7 @@ final class ManagedScript {
     }
     return options
         .clientsMaySubscribe(true)
-        .clientPolicy((client, action, group) -> !group.startsWith("forbidden"))
+        .clientPolicy((client, action, group) -> client.equals(ADMIN) || !group.startsWith("forbidden"))
         .groupType(
             TYPE,
             new GroupType() {

@@ -90,6 +90,7 @@ public final class Scenarios {
       case LINKS -> links();
       case FILES -> files();
       case SENDERS -> senders();
+      case BALANCERS -> scripted(cluster -> new BalancersRun(script, cluster).play());
       case CATALOGS -> scripted(cluster -> new CatalogRun(script, cluster).play());
       case REPAIRS -> scripted(cluster -> new RepairsRun(script, cluster).play());
       case SIZES -> scripted(cluster -> new SizesRun(script, cluster).play());

@@ -73,7 +73,7 @@ public final class ApplicationProcess implements Environment {
     this.origin = random.nextLong();
     if (host == null) {
       this.node = null;
-      this.client = new ClientProcess(script, script.hosts, new RequestRouter.Limits(999, 1 << 20));
+      this.client = ClientProcess.ofAllHosts(script, new RequestRouter.Limits(999, 1 << 20));
       client.transport().setPort(random.nextInt(2, Integer.MAX_VALUE));
       this.group = client.group(groupName);
     } else {

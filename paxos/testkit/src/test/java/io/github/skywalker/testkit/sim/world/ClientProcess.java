@@ -12,6 +12,7 @@ import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.List;
@@ -47,10 +48,34 @@ public final class ClientProcess implements Sender {
 
   /** Starts a client that also knows its zone. */
   public ClientProcess(Script script, List<Host> known, String zone, RequestRouter.Limits limits) {
+    this(
+        script,
+        known.stream().map(host -> Address.parse(ManagedHosts.address(host))).toList(),
+        null,
+        zone,
+        limits);
+  }
+
+  /** Starts a client that reaches only a balancer. */
+  public ClientProcess(Script script, Balancer balancer, RequestRouter.Limits limits) {
+    this(script, List.of(Balancer.ADDRESS), balancer, "", limits);
+  }
+
+  /** Starts a client of all hosts. In a third of the seeds, it reaches only their balancer. */
+  public static ClientProcess ofAllHosts(Script script, RequestRouter.Limits limits) {
+    return new Draws(script.swarm.seed.number()).of("one address").nextInt(3) == 0
+        ? new ClientProcess(script, new Balancer(script.hosts, script.random.split()), limits)
+        : new ClientProcess(script, script.hosts, limits);
+  }
+
+  private ClientProcess(
+      Script script,
+      List<Address> addresses,
+      Balancer balancer,
+      String zone,
+      RequestRouter.Limits limits) {
     this.fabric = script.fabric;
-    this.transport = new SimClientTransport(fabric, loop);
-    List<Address> addresses =
-        known.stream().map(host -> Address.parse(ManagedHosts.address(host))).toList();
+    this.transport = new SimClientTransport(fabric, loop, balancer);
     this.destinations =
         new ClientDestinations(
             loop,

@@ -17,6 +17,8 @@ public final class SimClientTransport implements ClientTransport {
   /** The longest time until a client notices that the process of a node has ended. */
   private static final long WATCH_NANOS = 100 * Scheduler.MILLIS;
 
+  private static final long CONNECT_NANOS = 2 * Scheduler.SECONDS;
+
   private static final int MAX_VALUE_BYTES = 1 << 20;
 
   private final Fabric fabric;
@@ -26,8 +28,14 @@ public final class SimClientTransport implements ClientTransport {
   private boolean losesNextResult;
   private int lastWatchHost;
   private long owner = 1;
+  private String name = "";
+  private int relayedProposals;
 
-  SimClientTransport(Fabric fabric, Executor loop) {
+  /** Null if the client reaches all hosts. */
+  private final Balancer balancer;
+
+  SimClientTransport(Fabric fabric, Executor loop, Balancer balancer) {
+    this.balancer = balancer;
     this.fabric = fabric;
     this.loop = loop;
   }
@@ -42,6 +50,16 @@ public final class SimClientTransport implements ClientTransport {
     return lastWatchHost;
   }
 
+  /** Returns the number of requests with proposals that the client has asked a node to relay. */
+  public int relayedProposals() {
+    return relayedProposals;
+  }
+
+  /** Sets the name of the client for the policy. */
+  public void setName(String name) {
+    this.name = name;
+  }
+
   /** Lets nodes tell this client from others that subscribe at the same time. */
   void setPort(int port) {
     owner = port;
@@ -54,8 +72,18 @@ public final class SimClientTransport implements ClientTransport {
   @Override
   public Line connect(Address node, Listener listener) {
     fabric.figures().count("connections of clients");
-    Connection connection = new Connection(Host.withPort(node.port()), listener);
+    boolean isBalanced = node.equals(Balancer.ADDRESS);
+    Connection connection =
+        new Connection(isBalanced ? balancer.next().id() : Host.withPort(node.port()), listener);
     connections.add(connection);
+    if (isBalanced) {
+      fabric.figures().count("connections through a balancer");
+      connection.source = 1L << Integer.SIZE;
+    } else if (balancer != null && balancer.hides(node)) {
+      long nanos = balancer.hasFirewall() ? CONNECT_NANOS : 0;
+      fabric.scheduler().after(nanos, () -> connection.closeSoon("there is no route to it"));
+      return connection;
+    }
     fabric.hop(
         ClientProcess.HOST,
         connection.host,
@@ -94,6 +122,10 @@ public final class SimClientTransport implements ClientTransport {
     private final Listener listener;
     private final Direction toNode;
     private final Direction toClient;
+
+    /** The host from which the node sees the connection, as in {@link #owner()}. */
+    private long source;
+
     private SimNetwork node;
     private boolean isClosed;
 
@@ -151,6 +183,11 @@ public final class SimClientTransport implements ClientTransport {
       requests.stream()
           .filter(request -> request.getKind() == GroupRequest.Kind.PROPOSE)
           .forEach(proposals::add);
+      for (GroupRequest request : requests) {
+        boolean isProposal =
+            request.getKind() == GroupRequest.Kind.PROPOSE || request.getValuesCount() > 0;
+        relayedProposals += isProposal && request.getRelayTo() != 0 ? 1 : 0;
+      }
       if (requests.stream().anyMatch(request -> request.getPoll().getAddedCount() > 0)) {
         lastWatchHost = host;
       }
@@ -182,7 +219,12 @@ public final class SimClientTransport implements ClientTransport {
 
     @Override
     public long owner() {
-      return owner;
+      return source | owner;
+    }
+
+    @Override
+    public String clientName() {
+      return name;
     }
 
     @Override
