@@ -202,9 +202,10 @@ public final class ManagedOptions {
   }
 
   /**
-   * The number of clients that may be connected to this node.
+   * The number of clients that may be connected to this node. Clients whose requests another node
+   * relays do not count.
    *
-   * <p>Default: 0, so that the node accepts no clients.
+   * <p>Default: 0, so that the node accepts no clients, and serves no relayed ones.
    */
   public int maxClients() {
     return values.maxClients;

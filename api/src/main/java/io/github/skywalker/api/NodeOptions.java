@@ -376,7 +376,8 @@ public final class NodeOptions {
   /**
    * The number of bytes that may wait to be sent to one peer. Further messages to that peer are
    * dropped and reported to {@link NodeObserver#dropped}. The protocol repeats them if they are
-   * needed. A quarter is reserved for heartbeats and votes.
+   * needed. A quarter is reserved for heartbeats and votes. A quarter also bounds the unanswered
+   * requests that the node relays for all its clients.
    *
    * <p>Default: a sixteenth of the heap, between 16 and 64 MiB.
    */

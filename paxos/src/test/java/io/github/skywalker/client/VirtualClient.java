@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The parts of a {@link Client} in virtual time, with the same calls. */
 public final class VirtualClient implements AutoCloseable {
@@ -29,14 +30,14 @@ public final class VirtualClient implements AutoCloseable {
   private final RoutedFeeds feeds;
   private boolean isClosed;
 
-  private VirtualClient(Duration timeout, String... addresses) {
+  private VirtualClient(Duration timeout, UnaryOperator<Address> routing, String... addresses) {
     this.timeout = timeout;
     long seed = bed.clock().random().nextLong();
     this.destinations =
         new ClientDestinations(
             loop,
             bed.clock(),
-            new VirtualDialer(bed.ports(), loop),
+            new VirtualDialer(bed.ports(), loop, routing),
             callbacks,
             new ClientDestinations.Options(Address.parseAll(addresses), "", "", LIMITS, seed));
     this.feeds =
@@ -56,7 +57,17 @@ public final class VirtualClient implements AutoCloseable {
 
   /** Starts a client, and waits until it is connected. */
   public static VirtualClient connect(Duration timeout, String... addresses) {
-    VirtualClient client = new VirtualClient(timeout, addresses);
+    return connect(timeout, same -> same, addresses);
+  }
+
+  /** Starts a client whose network leads each address to another one, and waits for a node. */
+  public static VirtualClient connect(UnaryOperator<Address> routing, String... addresses) {
+    return connect(Duration.ofSeconds(10), routing, addresses);
+  }
+
+  private static VirtualClient connect(
+      Duration timeout, UnaryOperator<Address> routing, String... addresses) {
+    VirtualClient client = new VirtualClient(timeout, routing, addresses);
     client.bed.awaitable(client.destinations.connectWithin(timeout.toNanos())).join();
     return client;
   }

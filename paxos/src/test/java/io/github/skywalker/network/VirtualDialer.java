@@ -12,22 +12,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /** The connections of a client in virtual time; see {@link Dialer}. */
 public final class VirtualDialer implements ClientTransport {
   private final VirtualPorts ports;
   private final Executor loop;
+  private final UnaryOperator<Address> routing;
   private final List<ClientLine> lines = new ArrayList<>();
 
   /** Creates the transport of a client, whose listeners a loop calls. */
-  public VirtualDialer(VirtualPorts ports, Executor loop) {
+  public VirtualDialer(VirtualPorts ports, Executor loop, UnaryOperator<Address> routing) {
+    this.routing = routing;
     this.ports = ports;
     this.loop = loop;
   }
 
   @Override
   public Line connect(Address address, Listener listener) {
-    ClientLine line = new ClientLine(ports.at(address.port()), listener);
+    ClientLine line = new ClientLine(ports.at(routing.apply(address).port()), listener);
     lines.add(line);
     line.open();
     return line;

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>One address is enough, such as that of a load balancer. The connected node relays the requests
+ * to each node that the client cannot reach.
+ *
  * <p>A client stays with the cluster that it meets first, and sends no request to a node of another
  * one. A restored backup and a recovered catalog are other clusters: see {@link #followCluster}.
  *

@@ -189,6 +189,9 @@ final class Attempts<T> {
     T better = find(Replies.better(reply));
     if (better != null) {
       preferred.put(group, better);
+    } else if (reply.hasBetter()) {
+      String failure = shared.destinations.failureOf(reply.getBetter());
+      lastTrouble += failure.isEmpty() ? "" : "; " + failure;
     }
   }
 

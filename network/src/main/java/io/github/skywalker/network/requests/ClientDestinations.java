@@ -257,6 +257,12 @@ public final class ClientDestinations implements Destinations<Address> {
   }
 
   @Override
+  public String failureOf(Member node) {
+    Address address = nodes.learn(node);
+    return address == null ? "" : address + ": " + nodes.reason(address);
+  }
+
+  @Override
   public void send(Address node, GroupRequest request) {
     connectionTo(node).send(request);
   }

@@ -22,6 +22,11 @@ public interface Destinations<T> {
   /** Returns the node that a reply names; null if it cannot be reached. */
   @Nullable T find(io.github.skywalker.proto.Member node);
 
+  /** Returns the reason why {@link #find} has no result for a node; empty if it is unknown. */
+  default String failureOf(io.github.skywalker.proto.Member node) {
+    return "";
+  }
+
   /** Sends a request, which may be lost. Must not call the router before it returns. */
   void send(T node, GroupRequest request);
 

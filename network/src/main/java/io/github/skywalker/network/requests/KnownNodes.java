@@ -146,7 +146,7 @@ final class KnownNodes {
         .collect(Collectors.joining("; "));
   }
 
-  private String reason(Address node) {
+  String reason(Address node) {
     Failure failure = failures.get(node);
     return failure == null ? "no answer yet" : failure.reason();
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a client to each node directly if that works, and otherwise through a node to which it
- * is connected. The callers see one line in both cases. Rule J13.
+ * is connected. The callers see one line in both cases. Rule J14.
  *
  * <p>Thread: the client's loop.
  */

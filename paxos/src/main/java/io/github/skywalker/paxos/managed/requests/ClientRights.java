@@ -8,6 +8,7 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.util.LabelingLogger;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the {@link ClientPolicy} of a node. Rule Q14. Thread: any. */
@@ -26,6 +27,14 @@ final class ClientRights {
   /** Returns whether the requests of a sender must be checked. */
   boolean restrict(Requester from) {
     return policy != null && from.isClient();
+  }
+
+  /** Whether a node without a policy would give a client more rights than this node does. */
+  boolean needsPolicy(Requester from) {
+    return restrict(from)
+        && !(from.clientName().isEmpty()
+            && Arrays.stream(Action.values())
+                .allMatch(action -> allow(from, action, ClientPolicy.ALL_GROUPS)));
   }
 
   /** No policy can grant an action in the catalog. */

@@ -40,7 +40,7 @@ final class Relay {
   private final RequestServer server;
   private final RunLoop loop;
   private final Clock clock;
-  private final boolean hasPolicy;
+  private final ClientRights rights;
   private final int maxPartBytes;
   private final RelayTickets tickets;
   private final RelayedReplies replies;
@@ -54,7 +54,7 @@ final class Relay {
     this.server = server;
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
-    this.hasPolicy = options.managed().orElseThrow().clientPolicy().isPresent();
+    this.rights = new ClientRights(options.managed().orElseThrow());
     this.maxPartBytes = options.maxFrameBytes() / 2 + Batches.MAX_BYTES;
     this.tickets = new RelayTickets(Math.max(MIN_BYTES, options.maxOutgoingBytes() / SHARE), seed);
     this.replies = new RelayedReplies(resources.storage().results(), options.maxResultBytes());
@@ -128,7 +128,7 @@ final class Relay {
             .addAllRequests(part)
             .setClientName(ticket.client.clientName())
             .setOwner(ticket.client.owner())
-            .setHasPolicy(hasPolicy)
+            .setNeedsPolicy(rights.needsPolicy(ticket.client))
             .build();
     return GroupRequest.newBuilder()
         .setKind(GroupRequest.Kind.RELAYED)

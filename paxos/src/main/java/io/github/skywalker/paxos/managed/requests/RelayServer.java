@@ -73,7 +73,7 @@ final class RelayServer {
       return "accepts no clients; set " + OptionNames.of("ManagedOptions.maxClients");
     }
     // Otherwise one node that lacks the policy would open all groups to every tenant.
-    return relayed.getHasPolicy() && options.clientPolicy().isEmpty()
+    return relayed.getNeedsPolicy() && options.clientPolicy().isEmpty()
         ? "has no policy for clients; set ManagedOptions.clientPolicy on all nodes"
         : null;
   }

@@ -94,8 +94,7 @@ public final class Subscribers {
     this.operator = operator;
     this.bookings = bookings;
     this.options = options;
-    this.process =
-        ClientProcess.ofAllHosts(script, new RequestRouter.Limits(1_000, 1 << 20));
+    this.process = ClientProcess.ofAllHosts(script, new RequestRouter.Limits(1_000, 1 << 20));
     this.client = new Home("the client", process.feeds(), () -> true, Runnable::run);
   }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The script for a client that reaches five nodes only through a {@link Balancer}. Rules E17, J13,
+ * The script for a client that reaches five nodes only through a {@link Balancer}. Rules E17, J14,
  * Q14.
  *
  * <p>The client writes, reads and follows groups with one and with three replicas. Each proposal
@@ -94,7 +94,10 @@ final class BalancersRun {
 
   private void expectNumber(String invariant, byte[] value, int expected) {
     if (Ints.fromByteArray(value) != expected) {
-      script.fabric.judge().fail(invariant, "%d in place of %d", Ints.fromByteArray(value), expected);
+      script
+          .fabric
+          .judge()
+          .fail(invariant, "%d in place of %d", Ints.fromByteArray(value), expected);
     }
   }
 

@@ -112,7 +112,8 @@ final class ManagedScript {
     }
     return options
         .clientsMaySubscribe(true)
-        .clientPolicy((client, action, group) -> client.equals(ADMIN) || !group.startsWith("forbidden"))
+        .clientPolicy(
+            (client, action, group) -> client.equals(ADMIN) || !group.startsWith("forbidden"))
         .groupType(
             TYPE,
             new GroupType() {

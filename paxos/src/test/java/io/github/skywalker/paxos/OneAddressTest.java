@@ -1,0 +1,160 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ManagedCluster.text;
+import static io.github.skywalker.paxos.TestCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.PrefixPolicy;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that reach only one node. The scenario {@code balancers} adds faults. */
+@VirtualTime
+final class OneAddressTest {
+  private static final String TYPE = EmittingList.TYPE;
+  private static final Address NOWHERE = new Address("nowhere", 1);
+
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+  private volatile boolean isOpen = true;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** Starts three nodes. The clients reach the first one. */
+  private void start(
+      UnaryOperator<ManagedOptions.Builder> first, UnaryOperator<ManagedOptions.Builder> others)
+      throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    for (int place = 0; place < 3; place++) {
+      UnaryOperator<ManagedOptions.Builder> own = place == 0 ? first : others;
+      cluster.managedOptions =
+          managed ->
+              own.apply(
+                  managed
+                      .groupType(TYPE, group -> group.machine(new EmittingList()))
+                      .clientsMaySubscribe(true)
+                      .clientsMayCreate(TYPE, 10));
+      cluster.start(place);
+    }
+    cluster.runningNodes().forEach(node -> node.ready().join());
+    cluster.awaitSettled(0, layout -> layout.nodes().size() == 3);
+  }
+
+  private VirtualClient connectThrough(String address) {
+    Address only = Address.parse(address);
+    Address first = Address.parse(cluster.address(0));
+    return VirtualClient.connect(dialled -> dialled.equals(only) ? first : NOWHERE, address);
+  }
+
+  /** Creates a group with one replica on each node, and returns the name of that on a place. */
+  private String groupOn(int place) {
+    IntStream.range(0, 3).forEach(i -> cluster.catalog(0).createGroup("g" + i, TYPE, 1).join());
+    return cluster.awaitSettled(0, layout -> layout.groups().size() == 4).groups().stream()
+        .filter(group -> group.name().startsWith("g") && group.master() == cluster.id(place))
+        .findFirst()
+        .orElseThrow()
+        .name();
+  }
+
+  @Test
+  void allCallsReachTheGroupsOfOtherNodes() throws IOException {
+    start(same -> same, same -> same);
+    try (VirtualClient client = connectThrough("balancer:443")) {
+      for (int i = 0; i < 3; i++) {
+        GroupHandle group = client.handle("g" + i);
+        group.create(TYPE, 1).join();
+        String large = "x".repeat(200_000);
+        assertEquals(Status.OK, group.propose(bytes("small")).join().status());
+        assertEquals(Status.OK, group.propose(bytes(large)).join().status());
+        assertEquals("small," + large, text(group.query(new byte[0]).join()));
+
+        var feed = client.feeds().group("g" + i);
+        List<FeedEvent> events = new CopyOnWriteArrayList<>();
+        var unused = feed.fromOldest().listen(events::add);
+        Wait.seconds(10).until(() -> events.size() == 2);
+        assertArrayEquals(bytes(large), events.get(1).value());
+        feed.commit("billing", events.get(1).position()).join();
+        assertEquals(events.get(1).position(), feed.status().join().consumers().get("billing"));
+      }
+    }
+  }
+
+  @Test
+  void aForwardedPortMayHaveTheAddressOfAnotherNode() throws IOException {
+    start(same -> same, same -> same);
+    String name = groupOn(1);
+    try (VirtualClient client = connectThrough(cluster.address(1))) {
+      assertEquals(Status.OK, client.handle(name).propose(bytes("a")).join().status());
+    }
+  }
+
+  @Test
+  void aNodeWithoutAPolicyServesNoRestrictedClient() throws IOException {
+    PrefixPolicy policy = PrefixPolicy.builder().grantAll("", "g").build();
+    start(first -> first.clientPolicy(policy), same -> same);
+    assertNotServed("set ManagedOptions.clientPolicy on all nodes");
+  }
+
+  @Test
+  void aPolicyThatAllowsEverythingCanBeIntroducedOnOneNodeAfterTheOther() throws IOException {
+    PrefixPolicy policy = PrefixPolicy.builder().grantAll("", "").build();
+    start(first -> first.clientPolicy(policy), same -> same);
+    String name = groupOn(1);
+    try (VirtualClient client = connectThrough("balancer:443")) {
+      assertEquals(Status.OK, client.handle(name).propose(bytes("a")).join().status());
+    }
+  }
+
+  @Test
+  void aNodeThatAcceptsNoClientsServesNoRelayedOnes() throws IOException {
+    start(same -> same, others -> others.maxClients(0));
+    assertNotServed("accepts no clients");
+  }
+
+  private void assertNotServed(String reason) {
+    String name = groupOn(1);
+    try (VirtualClient client = connectThrough("balancer:443")) {
+      GroupHandle group = client.handle(name).withTimeout(Duration.ofSeconds(2));
+      ProposeResult result = group.propose(bytes("a")).join();
+      assertEquals(Status.CANCELLED, result.status());
+      assertTrue(result.detail().contains(reason), result.detail());
+    }
+    assertEquals("", text(cluster.node(1).group(name).query(new byte[0]).join()));
+  }
+
+  @Test
+  void theLimitsAndThePolicyOfTheServingNodeApply() throws IOException {
+    start(
+        same -> same,
+        others -> others.maxClientValueBytes(10).clientPolicy((client, action, group) -> isOpen));
+    String name = groupOn(1);
+    try (VirtualClient client = connectThrough("balancer:443")) {
+      GroupHandle group = client.handle(name);
+      assertEquals(Status.TOO_LARGE, group.propose(new byte[11]).join().status());
+      assertEquals(Status.OK, group.propose(new byte[10]).join().status());
+      isOpen = false;
+      assertEquals(Status.CONFLICT, group.propose(new byte[10]).join().status());
+    }
+  }
+}
