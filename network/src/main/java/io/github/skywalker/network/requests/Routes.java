@@ -182,6 +182,9 @@ final class Routes implements ClientTransport {
         pauseNanos = MIN_PAUSE_NANOS;
         return;
       }
+      if (direct != null) { // A change repeats the open requests, so the reason must still hold.
+        direct.send(List.of(DirectLine.ASK_FOR_NODES));
+      }
       if (dialled == null) {
         dialled = new Dial().line;
       }
@@ -275,7 +278,7 @@ final class Routes implements ClientTransport {
         if (line.equals(direct)) {
           isCutOff = isNodeCutOff;
           redialLater();
-        } else if (isNodeCutOff || line.node() == requireNonNull(direct).node()) {
+        } else if (isNodeCutOff || !isCutOff || line.node() == requireNonNull(direct).node()) {
           line.close("it is no better than the present connection");
         } else {
           use();
