@@ -76,6 +76,7 @@ final class Relay {
     return next.getRelayTo() == first.getRelayTo()
         && (first.getRelayTo() == 0
             || (first.getSequence() > 0
+                && first.getKind() != GroupRequest.Kind.PROBE
                 && next.getSequence() > 0
                 && next.getAttempt() == first.getAttempt()));
   }
@@ -107,16 +108,35 @@ final class Relay {
       client.reply(refusal.setIsUnreachable(true).setDetail(notConnected(node)).build());
       return;
     }
-    Ticket ticket = tickets.open(node, client, part, clock.nanos());
+    Requester waiting = answersProbe(client, node, first) ? new Answered(client) : client;
+    Ticket ticket = tickets.open(node, waiting, part, clock.nanos());
     if (ticket == null) {
       String why =
           "node " + view.self() + " relays too many requests (NodeOptions.maxOutgoingBytes)";
       refusal.setStatus(Status.OVERLOADED.name());
-      client.reply(refusal.setDetail(view.labels().in(why)).build());
+      waiting.reply(refusal.setDetail(view.labels().in(why)).build());
       return;
     }
     checkLater();
     network.sendEncoded(node, NodeDestinations.encode(List.of(pack(ticket, part))), false);
+  }
+
+  /**
+   * Answers a probe at once if its attempt is in progress here. The other node's answer may wait
+   * behind the large replies of all clients, and this client would repeat its request meanwhile.
+   */
+  private boolean answersProbe(Requester client, int node, GroupRequest request) {
+    if (request.getKind() != GroupRequest.Kind.PROBE) {
+      return false;
+    }
+    GroupReply answer =
+        replies.holds(request.getAttempt())
+            ? Replies.to(request, GroupReply.Kind.WORKING).build()
+            : tickets.answer(request);
+    if (answer != null) {
+      client.reply(answer.toBuilder().setRelayedFrom(node).build());
+    }
+    return answer != null;
   }
 
   /**
@@ -207,6 +227,22 @@ final class Relay {
     if (!tickets.isEmpty()) {
       checkLater();
     }
+  }
+
+  /** A client that has the answer to its probe. The other node's answer serves the next probe. */
+  private record Answered(Requester client) implements Requester {
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public String clientName() {
+      return client.clientName();
+    }
+
+    @Override
+    public void reply(GroupReply reply) {}
   }
 
   /** A client that names this node, because it does not reach the node's own address. */

@@ -7,11 +7,14 @@ import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupReply.Kind;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,7 @@ final class RelayTickets {
       this.node = node;
       this.client = client;
       this.isPoll = first.getKind() == GroupRequest.Kind.FEED_POLL;
-      this.retry = Replies.to(first, GroupReply.Kind.RETRY).build();
+      this.retry = Replies.to(first, Kind.RETRY).build();
       this.share =
           switch (first.getKind()) {
             case PROBE, NODES, FEED_POLL -> first.getKind();
@@ -59,16 +62,24 @@ final class RelayTickets {
       this.unanswered = requests.stream().mapToInt(Runs::count).sum();
     }
 
+    private boolean isForGroup() {
+      return share instanceof GroupKey;
+    }
+
     /** Begins the one reply to all unanswered requests of a ticket that has ended. */
     GroupReply.Builder retry() {
       return retry.toBuilder().setFurther(unanswered - 1);
     }
   }
 
-  /** The open tickets of one attempt, and the last sign that its node works on it. */
+  /** The open tickets of one attempt, in their order, and the last news from its node. */
   private static final class Attempt {
-    int tickets;
+    final Set<Ticket> tickets = new LinkedHashSet<>(2);
     long heardAt;
+    boolean isComputing;
+
+    /** The ticket of the last probe, if the node has denied that it works; otherwise 0. */
+    long deniedAt;
   }
 
   private final long maxBytes;
@@ -103,9 +114,10 @@ final class RelayTickets {
     shares.merge(ticket.share, ticket.bytes, Long::sum);
     bytes += ticket.bytes;
     Attempt attempt = attempts.computeIfAbsent(ticket.retry.getAttempt(), first -> new Attempt());
-    if (attempt.tickets++ == 0) {
+    if (attempt.tickets.isEmpty()) {
       attempt.heardAt = now;
     }
+    attempt.tickets.add(ticket);
     return ticket;
   }
 
@@ -115,14 +127,33 @@ final class RelayTickets {
     if (ticket == null || ticket.node != node || Runs.count(reply) > ticket.unanswered) {
       return null;
     }
-    if (reply.getKind() != GroupReply.Kind.NOT_WORKING) {
-      attemptOf(ticket).heardAt = now;
+    Attempt attempt = attemptOf(ticket);
+    if (reply.getKind() == Kind.NOT_WORKING) {
+      attempt.deniedAt = ticket.id;
+    } else {
+      attempt.heardAt = now;
+      attempt.isComputing = reply.getIsComputing();
+      attempt.deniedAt = 0;
     }
     ticket.unanswered -= Runs.count(reply);
     if (ticket.unanswered == 0) {
       remove(ticket);
     }
     return ticket;
+  }
+
+  /** Answers a probe by the last news of its attempt; null if no request of that is open. */
+  synchronized @Nullable GroupReply answer(GroupRequest probe) {
+    Attempt attempt = attempts.get(probe.getAttempt());
+    if (attempt == null) {
+      return null;
+    }
+    return attempt.tickets.stream()
+        .filter(Ticket::isForGroup)
+        .findFirst()
+        .map(oldest -> oldest.id < attempt.deniedAt ? Kind.NOT_WORKING : Kind.WORKING)
+        .map(kind -> Replies.to(probe, kind).setIsComputing(attempt.isComputing).build())
+        .orElse(null);
   }
 
   /** Ends a ticket, and returns it; null if it is not open. */
@@ -146,8 +177,7 @@ final class RelayTickets {
     return endIf(
         ticket ->
             now - ticket.sentAt > LOST_NANOS
-                && (!(ticket.share instanceof GroupKey)
-                    || now - attemptOf(ticket).heardAt > LOST_NANOS));
+                && (!ticket.isForGroup() || now - attemptOf(ticket).heardAt > LOST_NANOS));
   }
 
   synchronized boolean isEmpty() {
@@ -169,7 +199,9 @@ final class RelayTickets {
     bytes -= ticket.bytes;
     shares.merge(
         ticket.share, -ticket.bytes, (held, less) -> held + less == 0 ? null : held + less);
-    if (--attemptOf(ticket).tickets == 0) {
+    Set<Ticket> ofAttempt = attemptOf(ticket).tickets;
+    ofAttempt.remove(ticket);
+    if (ofAttempt.isEmpty()) {
       attempts.remove(ticket.retry.getAttempt());
     }
   }

@@ -32,12 +32,17 @@ final class RelayedReplies {
     this.maxBytesOfClient = maxResultBytes / QueryTurns.SHARE;
   }
 
+  /** Whether a reply to an attempt waits here for its client. */
+  boolean holds(long attempt) {
+    return waiting.contains(attempt);
+  }
+
   void pass(Ticket ticket, GroupReply received) {
     Requester client = ticket.client;
     GroupReply.Builder reply = received.toBuilder().clearTicket().setRelayedFrom(ticket.node);
     boolean isLarge =
         reply.getOutputCount() == 1 && reply.getOutput(0).size() > HeldBytes.MAX_PLAIN_BYTES;
-    if (reply.getKind() == GroupReply.Kind.NOT_WORKING && waiting.contains(reply.getAttempt())) {
+    if (reply.getKind() == GroupReply.Kind.NOT_WORKING && holds(reply.getAttempt())) {
       client.reply(reply.setKind(GroupReply.Kind.WORKING).build());
     } else if (!isLarge) {
       client.reply(reply.build());

@@ -133,6 +133,24 @@ final class RelayBoundsTest {
   }
 
   @Test
+  void aProbeGetsTheAnswerToTheOneBefore() {
+    GroupRequest.Builder probe = request(GroupRequest.Kind.PROBE, "g", 1);
+    assertNull(tickets.answer(probe.build()));
+    Ticket first = open(query("g", 1), 0);
+    assertEquals(GroupReply.Kind.WORKING, tickets.answer(probe.build()).getKind());
+
+    GroupReply.Builder computes = reply(open(probe, 0), GroupReply.Kind.WORKING);
+    tickets.answered(NODE, computes.setIsComputing(true).build(), 0);
+    assertTrue(tickets.answer(probe.build()).getIsComputing());
+
+    tickets.answered(NODE, reply(open(probe, 0), GroupReply.Kind.NOT_WORKING).build(), 0);
+    open(query("g", 1), 0);
+    assertEquals(GroupReply.Kind.NOT_WORKING, tickets.answer(probe.build()).getKind());
+    tickets.end(NODE, first.id);
+    assertEquals(GroupReply.Kind.WORKING, tickets.answer(probe.build()).getKind());
+  }
+
+  @Test
   void aSlowClientGetsAllOutputsButOnlyItsShareOfAnswers() {
     SpillStore store = SpillStore.onHeap();
     RelayedReplies replies = new RelayedReplies(store, 10 * VALUE_BYTES);

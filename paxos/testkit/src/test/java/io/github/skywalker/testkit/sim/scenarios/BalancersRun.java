@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * must succeed, and be executed once and in order. Each event must arrive once and in order.
  *
  * <ul>
+ *   <li>Replies are late on their way to the relaying node. No proposal must be repeated.
  *   <li>The node behind the connection crashes while proposals are on their way.
  *   <li>That node is cut off from all others, and the connection stays open.
  *   <li>The policy allows some groups to another client only.
@@ -106,6 +107,7 @@ final class BalancersRun {
         List.of(
             this::found,
             () -> use(tenants),
+            this::delayReplies,
             this::crashRelay,
             this::cutOffRelay,
             this::checkPolicy,
@@ -171,6 +173,30 @@ final class BalancersRun {
   private Status statusOf(CompletableFuture<ProposeResult> result) {
     var unused = cluster.succeeds("a proposal", result);
     return result.join().status();
+  }
+
+  private void delayReplies() {
+    Host relay = balancer.last();
+    List<Tenant> elsewhere =
+        tenants.stream()
+            .filter(
+                each -> each.replicas == 1 && !cluster.members(relay, each.name).contains(relay))
+            .toList();
+    long until = script.fabric.scheduler().now() + script.swarm.leaseNanos / 2;
+    for (Host other : cluster.runningExcept(List.of(relay))) {
+      script.fabric.conditions().stall(other.id(), relay.id(), until);
+    }
+    int before = client.transport().relayedProposals();
+    elsewhere.forEach(
+        each -> results.add(client.propose(each.name, Ints.toByteArray(each.proposed++))));
+    cluster.pass(1);
+    int sent = client.transport().relayedProposals() - before;
+    cluster.require(
+        sent == elsewhere.size(),
+        "slow requests are not repeated",
+        "%d proposals were sent %d times",
+        elsewhere.size(),
+        sent);
   }
 
   private void crashRelay() {
