@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a client. It connects to a node when a request is first sent there. It also
- * keeps one connection while it is idle, to learn of new nodes. {@link Routes} decides whether a
+ * keeps one connection while it is idle, to learn of new nodes. {@link ClientRoutes} decides whether a
  * connection is direct or relayed. Rules J5, J6.
  *
  * <p>Thread: the client's loop, unless a method says otherwise.
@@ -49,7 +49,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final RunLoop loop;
   private final Clock clock;
   private final ClientTransport transport;
-  private final Routes routes;
+  private final ClientRoutes routes;
   private final KnownNodes nodes;
   private final ClusterChoice cluster;
   private final String zone;
@@ -76,7 +76,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.transport = transport;
     this.nodes = new KnownNodes(clock, options.addresses());
     this.cluster = new ClusterChoice(options.clusterId());
-    this.routes = new Routes(loop, clock, transport, nodes, cluster, this::redial);
+    this.routes = new ClientRoutes(loop, clock, transport, nodes, cluster, this::redial);
     this.zone = options.zone();
     this.maxQueuedBytes = options.limits().bytes();
     this.turn = Long.hashCode(options.seed());

@@ -64,7 +64,7 @@ public final class NodeRouters {
   private final Loops loops;
   private final Network network;
   private final RelayServer relayServer;
-  private final Relay relay;
+  private final RequestRelay relay;
   private final List<Shard> shards = new ArrayList<>();
 
   /** Has its own bounds, and runs no code of the application. */
@@ -124,7 +124,7 @@ public final class NodeRouters {
     this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
     this.relayServer = new RelayServer(resources, view, server);
-    this.relay = new Relay(resources, network, view, server, seed);
+    this.relay = new RequestRelay(resources, network, view, server, seed);
   }
 
   private Shard shardOf(int group) {

@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests of another node. Those that its {@link Relay} has passed on are served as the
+ * Serves the requests of another node. Those that its {@link RequestRelay} has passed on are served as the
  * requests of their client, with the rights of that client. Rules E17, Q14.
  *
  * <p>Thread: any.
@@ -89,13 +89,13 @@ final class RelayServer {
 
   /** The sender of the requests with one ticket. */
   private final class RelayedClient implements Requester {
-    private final Relay.Way way;
+    private final RequestRelay.Way way;
     private final Requester peer;
     private final long ticket;
     private final String name;
 
     RelayedClient(int node, Requester peer, long ticket, RelayedRequests relayed) {
-      this.way = new Relay.Way(node, relayed.getOwner());
+      this.way = new RequestRelay.Way(node, relayed.getOwner());
       this.peer = peer;
       this.ticket = ticket;
       this.name = relayed.getClientName();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the client's loop.
  */
-final class Routes implements ClientTransport {
-  private static final LabelingLogger log = new LabelingLogger(Routes.class);
+final class ClientRoutes implements ClientTransport {
+  private static final LabelingLogger log = new LabelingLogger(ClientRoutes.class);
 
   /** The time for a direct connection before a relayed one is tried too. Firewalls are silent. */
   private static final long HEAD_START_NANOS = 200_000_000;
@@ -49,7 +49,7 @@ final class Routes implements ClientTransport {
    *
    * @param lacksRelay runs when a learned node cannot be reached, and no connection can relay
    */
-  Routes(
+  ClientRoutes(
       RunLoop loop,
       Clock clock,
       ClientTransport transport,
@@ -149,7 +149,7 @@ final class Routes implements ClientTransport {
       int node = relayFailure.isEmpty() ? nodes.idAt(address) : 0;
       DirectLine through = node == 0 ? null : relayFor(node);
       if (through != null) {
-        relayed = new Relay(through, node).line;
+        relayed = new RelayAttempt(through, node).line;
         return;
       }
       if (node != 0 && !nodes.configured().contains(address)) {
@@ -298,12 +298,12 @@ final class Routes implements ClientTransport {
     }
 
     /** The attempt through another node. */
-    private final class Relay implements Listener {
+    private final class RelayAttempt implements Listener {
       final Line line;
       private final Address through;
       private final RunLoop.Timer timeout;
 
-      Relay(DirectLine through, int node) {
+      RelayAttempt(DirectLine through, int node) {
         this.through = through.address;
         this.line = through.relayTo(node, this);
         this.timeout =

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>Thread: any.
  */
-final class Relay {
+final class RequestRelay {
   /** Relayed requests use this fraction of the queue to a node, which votes and values use too. */
   private static final int SHARE = 4;
 
@@ -46,7 +46,7 @@ final class Relay {
   private final RelayedReplies replies;
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
-  Relay(
+  RequestRelay(
       NodeResources resources, Network network, ClusterView view, RequestServer server, long seed) {
     NodeOptions options = resources.options();
     this.network = network;
