@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a client. It connects to a node when a request is first sent there. It also
- * keeps one connection while it is idle, to learn of new nodes. {@link ClientRoutes} decides whether a
- * connection is direct or relayed. Rules J5, J6.
+ * keeps one connection while it is idle, to learn of new nodes. {@link ClientRoutes} decides
+ * whether a connection is direct or relayed. Rules J5, J6.
  *
  * <p>Thread: the client's loop, unless a method says otherwise.
  */

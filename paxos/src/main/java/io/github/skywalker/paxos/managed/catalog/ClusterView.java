@@ -86,6 +86,10 @@ public final class ClusterView {
     return changes.subscribe(name).over(() -> catalog().groupIds());
   }
 
+  public boolean isConnected(int node) {
+    return peers.isConnected(node);
+  }
+
   /** Whether a node is this one, or is connected and was heard from within the lease. */
   public boolean isUp(int node) {
     return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests of another node. Those that its {@link RequestRelay} has passed on are served as the
- * requests of their client, with the rights of that client. Rules E17, Q14.
+ * Serves the requests of another node. Those that its {@link RequestRelay} has passed on are served
+ * as the requests of their client, with the rights of that client. Rules E17, Q14.
  *
  * <p>Thread: any.
  */

@@ -126,7 +126,7 @@ final class RequestRelay {
    * behind the large replies of all clients, and this client would repeat its request meanwhile.
    */
   private boolean answersProbe(Requester client, int node, GroupRequest request) {
-    if (request.getKind() != GroupRequest.Kind.PROBE) {
+    if (request.getKind() != GroupRequest.Kind.PROBE || !view.isUp(node)) {
       return false;
     }
     GroupReply answer =
@@ -157,8 +157,9 @@ final class RequestRelay {
         .build();
   }
 
+  /** A node that is only silent may still send outputs that no other node has kept. Rule E15. */
   private boolean reaches(int node) {
-    return view.catalog().node(node) != null && view.isUp(node);
+    return view.catalog().node(node) != null && view.isConnected(node);
   }
 
   private String notConnected(int node) {
