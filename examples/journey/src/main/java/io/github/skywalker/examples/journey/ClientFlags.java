@@ -4,6 +4,7 @@ import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
+import io.github.skywalker.examples.journey.server.session.IdleTimes;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +47,22 @@ final class ClientFlags {
       paramLabel = "N",
       description = "highest number of client connections of a server; default ${DEFAULT-VALUE}")
   private int maxClients = ClientOptions.DEFAULT.maxClients();
+
+  @Option(
+      names = "--tcp-keepalive",
+      paramLabel = "SECONDS",
+      description =
+          "probe a client connection that has been idle for this time; 0 for never; default"
+              + " ${DEFAULT-VALUE}")
+  private int keepaliveSeconds = IdleTimes.DEFAULT.keepaliveSeconds();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description =
+          "close a client connection that has been idle for this time, unless it is blocked or"
+              + " subscribed; default 0, for never")
+  private int timeoutSeconds = IdleTimes.DEFAULT.timeoutSeconds();
 
   @Option(
       names = "--tls-auth-clients",
@@ -102,7 +119,8 @@ final class ClientFlags {
         ClientOptions.DEFAULT.maxMemory(),
         auth,
         new Discovery(
-            announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset));
+            announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset),
+        new IdleTimes(keepaliveSeconds, timeoutSeconds));
   }
 
   private String password() throws IOException {
@@ -139,6 +157,12 @@ final class ClientFlags {
     }
     if (maxClients != ClientOptions.DEFAULT.maxClients()) {
       words.addAll(List.of("--maxclients", Integer.toString(maxClients)));
+    }
+    if (keepaliveSeconds != IdleTimes.DEFAULT.keepaliveSeconds()) {
+      words.add("--tcp-keepalive=" + keepaliveSeconds);
+    }
+    if (timeoutSeconds != IdleTimes.DEFAULT.timeoutSeconds()) {
+      words.add("--timeout=" + timeoutSeconds);
     }
     if (certificates != null) {
       words.addAll(List.of("--tls-auth-clients", certificates));

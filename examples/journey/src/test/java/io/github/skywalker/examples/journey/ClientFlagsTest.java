@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
+import io.github.skywalker.examples.journey.server.session.IdleTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,14 @@ class ClientFlagsTest {
     assertEquals(
         List.of("--redirect", "--maxclients", "5", "--tls-auth-clients", "no"), flags.words());
     assertEquals(Map.of("JOURNEY_PASSWORD", "secret"), flags.environment());
+  }
+
+  @Test
+  void theTimesForIdleConnectionsReachChildProcessesAndAreChecked() throws IOException {
+    ClientFlags child =
+        parse(parse("--timeout=60", "--tcp-keepalive=0").words().toArray(String[]::new));
+    assertEquals(new IdleTimes(0, 60), child.options(false, "", 0).idleTimes());
+    assertThrows(IllegalArgumentException.class, () -> parse("--timeout=-1").options(false, "", 0));
   }
 
   @Test

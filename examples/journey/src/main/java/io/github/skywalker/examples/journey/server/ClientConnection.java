@@ -68,6 +68,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final InvalidationSender invalidations;
   private final Statistics statistics;
   private final Stay stay;
+  private final IdleTimeout idleTimeout;
 
   /** The next request, if it waits for earlier ones. */
   private @Nullable Request waiting;
@@ -96,6 +97,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     this.pipeline = new Pipeline(access, services.largeWrites, client, this::serveSoon);
     this.dispatcher = new Dispatcher(services, access, client, pipeline, this);
     this.invalidations = new InvalidationSender(client, pipeline, this);
+    this.idleTimeout = new IdleTimeout(channel, client, this::waitsForServer);
+    idleTimeout.set(clients.idleTimes().timeoutSeconds());
+  }
+
+  /** Whether a command is blocked, paused or running, and the client reads its replies. */
+  private boolean waitsForServer() {
+    return pipeline.isBlocked()
+        || (channel.isWritable() && (waiting != null || !pipeline.isEmpty()));
   }
 
   @Override
@@ -110,7 +119,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     } finally {
       input.release();
     }
-    client.received();
+    client.transferred();
     if (isTurnDue) {
       limitMemory();
     } else {
@@ -149,7 +158,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         needsFlush = false;
         statistics.add(Statistics.Counter.TOTAL_WRITES_PROCESSED, 1);
         channel.flush();
+        client.transferred();
       }
+      idleTimeout.set(clients.idleTimes().timeoutSeconds());
       isTurnDue = hasMore || (!wasWritable && channel.isWritable());
       if (isTurnDue) {
         // Unlike a plain task, a scheduled one lets the loop read from other connections first.
@@ -336,6 +347,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    idleTimeout.set(0);
     dispatcher.close();
     parser.discard();
     waiting = null;

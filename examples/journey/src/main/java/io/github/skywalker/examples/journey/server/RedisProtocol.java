@@ -52,7 +52,7 @@ final class RedisProtocol implements ClientPort.Protocol {
                     ? known
                     : services.groups.access(loop, stay));
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    client.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    Keepalive.set(client, services.clients.idleTimes().keepaliveSeconds());
     client.pipeline().addLast(new ClientConnection(client, services, access, tls, isSentinelPort));
   }
 

@@ -119,7 +119,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
     serverCommands =
         new ServerCommands(groups, topology, clients, blocked, subscriptions, statistics, port);
     slowLog = new SlowLog(() -> groups.settings().number(Setting.SLOWLOG_MAX_LEN));
-    configCommands = new ConfigCommands(groups, options, statistics, port);
+    configCommands = new ConfigCommands(groups, clients, statistics, port);
   }
 
   /** Starts to observe the databases and the other nodes. Close the result before the node. */

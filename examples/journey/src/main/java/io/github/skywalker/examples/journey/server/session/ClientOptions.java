@@ -15,6 +15,7 @@ import java.security.MessageDigest;
  * @param maxMemory the most bytes in the buffers of all connections together
  * @param certificates whether clients must present a certificate, if the server uses TLS
  * @param discovery how clients find this server and leave it
+ * @param idleTimes the times for idle connections at the start
  */
 public record ClientOptions(
     String password,
@@ -22,7 +23,8 @@ public record ClientOptions(
     int maxClients,
     long maxMemory,
     ClientAuth certificates,
-    Discovery discovery) {
+    Discovery discovery,
+    IdleTimes idleTimes) {
 
   public static final ClientOptions DEFAULT =
       new ClientOptions(
@@ -42,6 +44,17 @@ public record ClientOptions(
       throw new IllegalArgumentException(
           "A server with --redirect refuses SENTINEL; omit --redirect or --sentinel-port-offset");
     }
+  }
+
+  /** Creates options with the default times for idle connections. */
+  public ClientOptions(
+      String password,
+      boolean redirect,
+      int maxClients,
+      long maxMemory,
+      ClientAuth certificates,
+      Discovery discovery) {
+    this(password, redirect, maxClients, maxMemory, certificates, discovery, IdleTimes.DEFAULT);
   }
 
   /** Checks a password. The time taken does not depend on the correct password. */

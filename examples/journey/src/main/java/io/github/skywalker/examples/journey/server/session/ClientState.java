@@ -151,9 +151,14 @@ public final class ClientState {
     channel.eventLoop().execute(connection::serveSoon);
   }
 
-  /** Notes that input has arrived. */
-  public void received() {
+  /** Notes that input has arrived, or output was sent. */
+  public void transferred() {
     lastNanos = System.nanoTime();
+  }
+
+  /** The time since the last input or output. Thread: any. */
+  public long idleNanos() {
+    return System.nanoTime() - lastNanos;
   }
 
   /** The memory for the texts that the client has set. */

@@ -45,17 +45,35 @@ public final class Clients {
   /** The size of the buffers of each client that has large ones. Guarded by {@code this}. */
   private final Map<ClientState, Long> buffers = new HashMap<>();
 
+  private volatile IdleTimes idleTimes;
   private long bufferBytes;
   private long evicted;
 
   public Clients(ClientOptions options, int nodeId) {
     this.firstId = (long) Math.floorMod(nodeId - 1, 1 << NODE_BITS) << CONNECTION_BITS;
     this.options = options;
+    this.idleTimes = options.idleTimes();
     this.tracking = new Tracking(options.maxMemory() / 8);
   }
 
   public ClientOptions options() {
     return options;
+  }
+
+  /** The present times, which CONFIG SET may have changed since the start. */
+  public IdleTimes idleTimes() {
+    return idleTimes;
+  }
+
+  void changeIdleTimes(Map<IdleSetting, Integer> values) {
+    synchronized (this) {
+      IdleTimes changed = idleTimes;
+      for (Map.Entry<IdleSetting, Integer> value : values.entrySet()) {
+        changed = changed.with(value.getKey(), value.getValue());
+      }
+      idleTimes = changed;
+    }
+    all().forEach(ClientState::wake);
   }
 
   public Tracking tracking() {

@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,15 +21,18 @@ import java.util.stream.IntStream;
 /** Answers the forms of CONFIG that change no replicated {@link Setting}. Thread: any. */
 public final class ConfigCommands {
 
+  private static final String MIXED =
+      "it applies to all servers, so set it in another command than timeout and tcp-keepalive";
+
   private final Groups groups;
-  private final ClientOptions options;
+  private final Clients clients;
   private final Statistics statistics;
   private final int port;
 
-  public ConfigCommands(Groups groups, ClientOptions options, Statistics statistics, int port) {
+  public ConfigCommands(Groups groups, Clients clients, Statistics statistics, int port) {
     this.statistics = statistics;
     this.groups = groups;
-    this.options = options;
+    this.clients = clients;
     this.port = port;
   }
 
@@ -37,11 +41,11 @@ public final class ConfigCommands {
     return call.size() >= 4
         && call.size() % 2 == 0
         && call.keyword(1).equals("set")
-        && firstFixed(call) == call.size();
+        && firstLocal(call) == call.size();
   }
 
-  /** Returns the index of the first name that CONFIG SET cannot change, or the number of words. */
-  private static int firstFixed(Request.Call call) {
+  /** Returns the index of the first name that is not replicated, or the number of words. */
+  private static int firstLocal(Request.Call call) {
     int index = 2;
     while (index < call.size() && Setting.find(call.keyword(index)) != null) {
       index += 2;
@@ -53,7 +57,7 @@ public final class ConfigCommands {
     return switch (call.keyword(1)) {
       case "get" ->
           call.size() < 3 ? Reply.error(ErrorMessages.wrongArity("config|get")) : get(call);
-      case "set" -> Reply.error(refusalOfSet(call));
+      case "set" -> set(call);
       case "resetstat" ->
           call.size() == 2
               ? statistics.reset()
@@ -68,13 +72,41 @@ public final class ConfigCommands {
     };
   }
 
-  private String refusalOfSet(Request.Call call) {
+  /** Changes all of the settings of this server that a command names, or none. */
+  private Reply set(Request.Call call) {
     if (call.size() < 4) {
-      return ErrorMessages.wrongArity("config|set");
+      return Reply.error(ErrorMessages.wrongArity("config|set"));
     } else if (call.size() % 2 == 1) {
-      return ErrorMessages.SYNTAX;
+      return Reply.error(ErrorMessages.SYNTAX);
     }
-    int index = firstFixed(call);
+    for (int i = 2; i < call.size(); i += 2) {
+      if (Setting.find(call.keyword(i)) == null && IdleSetting.find(call.keyword(i)) == null) {
+        return Reply.error(refusalOfName(call, i));
+      }
+    }
+    Map<IdleSetting, Integer> values = new EnumMap<>(IdleSetting.class);
+    for (int i = 2; i < call.size(); i += 2) {
+      IdleSetting setting = IdleSetting.find(call.keyword(i));
+      if (setting == null) {
+        return failure(call.text(i), MIXED);
+      }
+      try {
+        if (values.put(setting, IdleSetting.parse(call.text(i + 1))) != null) {
+          return failure(call.text(i), "duplicate parameter");
+        }
+      } catch (IllegalArgumentException invalid) {
+        return failure(setting.label, String.valueOf(invalid.getMessage()));
+      }
+    }
+    clients.changeIdleTimes(values);
+    return Reply.OK;
+  }
+
+  private static Reply failure(String name, String reason) {
+    return Reply.error(ConfigCommand.failure(name, reason));
+  }
+
+  private String refusalOfName(Request.Call call, int index) {
     return settings().containsKey(call.keyword(index))
         ? ConfigCommand.failure(call.text(index), "can't set immutable config")
         : "ERR Unknown option or number of arguments for CONFIG SET - '" + call.text(index) + "'";
@@ -88,12 +120,14 @@ public final class ConfigCommands {
     settings.put("cluster-enabled", groups.reportsCluster() ? "yes" : "no");
     settings.put("cluster-require-full-coverage", "no");
     settings.put("databases", groups.isSharded() ? 1 : Keyspace.DATABASES);
-    settings.put("maxclients", options.maxClients());
-    settings.put("maxmemory-clients", options.maxMemory());
+    settings.put("maxclients", clients.options().maxClients());
+    settings.put("maxmemory-clients", clients.options().maxMemory());
     settings.put("port", port);
     settings.put("proto-max-bulk-len", DataLimits.VALUE_BYTES);
     settings.put("save", "");
-    settings.put("timeout", 0);
+    for (IdleSetting setting : IdleSetting.values()) {
+      settings.put(setting.label, clients.idleTimes().get(setting));
+    }
     for (Setting setting : Setting.values()) {
       settings.put(setting.label(), groups.settings().text(setting));
     }
