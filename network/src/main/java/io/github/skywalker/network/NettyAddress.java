@@ -46,7 +46,7 @@ public final class NettyAddress implements BoundAddress {
     this.timeouts = timeouts;
     this.reporter = reporter;
     this.tls = tls;
-    InetSocketAddress address = OwnName.await(options.listen());
+    InetSocketAddress address = OwnName.awaitLocal(options.listen(), OwnName.FORMER_ADDRESS_TIME);
     this.loops = new ConnectionLoops(transport.loop(), options);
     try {
       this.socket = bind(address);
@@ -57,7 +57,7 @@ public final class NettyAddress implements BoundAddress {
   }
 
   /**
-   * Binds the address that a node listens on. Waits until its host name resolves.
+   * Binds the address that a node listens on. Waits until its host name resolves to this computer.
    *
    * @param loop the loop that serves the connections and calls the receiver. The caller must close
    *     it, after the network.

@@ -79,15 +79,17 @@ final class HostNamesTest {
         new Thread(starting).start();
         TestCluster.await(
             () -> lines.count("WARN", "Waiting until the host name \"first.test\"") == 1);
+        name("192.0.2.1", "127.0.0.2"); // This address belongs to no computer.
+        TestCluster.await(() -> lines.count("WARN", "192.0.2.1, which may be a former") == 1);
       }
-      name("127.0.0.2");
+      name("127.0.0.1", "127.0.0.2");
       try (Node first = starting.get(LIMIT_SECONDS, TimeUnit.SECONDS)) {
         System.out.println("waited");
         try (Node second = start(2)) {
           second.ready().get(30, TimeUnit.SECONDS);
         }
         TestCluster.await(() -> first.statistics().connections().nodes() == 0);
-        name("127.0.0.3");
+        name("127.0.0.1", "127.0.0.3");
         try (Node second = start(2, new InetSocketAddress("127.0.0.3", members.get(1).port()))) {
           long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
           TestCluster.await(() -> second.statistics().connections().nodes() == 1);
@@ -96,11 +98,10 @@ final class HostNamesTest {
       }
     }
 
-    private void name(String second) throws IOException {
+    private void name(String first, String second) throws IOException {
       Path next =
           Files.writeString(
-              directory.resolve("next"),
-              line("127.0.0.1", "first.test") + line(second, "second.test"));
+              directory.resolve("next"), line(first, "first.test") + line(second, "second.test"));
       Files.move(next, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.paxos.LocalAddress;
 import io.github.skywalker.paxos.operations.Request;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -98,7 +99,7 @@ public final class AdminServer implements AutoCloseable {
                       addHandlers(client, clients, routes, tls);
                     }
                   })
-              .bind(options.address())
+              .bind(LocalAddress.refresh(options.address()))
               .awaitUninterruptibly();
       if (!bound.isSuccess()) {
         throw new IOException(

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.service.net;
 
+import io.github.skywalker.paxos.LocalAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -81,7 +82,7 @@ public final class ClientPort implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childHandler(initializer(protocol, tls, clients))
-            .bind(address)
+            .bind(LocalAddress.refresh(address))
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       stop(loops);
