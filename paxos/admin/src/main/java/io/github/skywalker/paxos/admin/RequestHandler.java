@@ -5,10 +5,15 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -20,10 +25,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * One connection. It serves a single request, which makes the limits simple: the client has ten
  * seconds to send the request, and as long to read the answer.
+ *
+ * <p>The tool asks for signs of life with the header {@link #KEEP_ALIVE}, so that it can tell a
+ * long operation from a silent connection (Rule B5). An answer that is not ready soon then begins
+ * with the status 200. Its body has a line feed for each period, the three digits of the true
+ * status, and the content. The interim answers of HTTP would not do: the client of the JDK does not
+ * report them.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private static final long TRANSFER_SECONDS = 10;
+  private static final long SIGN_SECONDS = 2;
+  private static final String KEEP_ALIVE = "Skywalker-Keep-Alive";
 
   /**
    * Allows the page to load its own files only, and no other site to embed it. A script in a text
@@ -49,6 +62,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private final Routes routes;
   private @Nullable ScheduledFuture<?> deadline;
+  private @Nullable ScheduledFuture<?> signs;
+
+  /** Whether the headers were sent before the answer was ready. */
+  private boolean isDelayed;
 
   RequestHandler(Routes routes) {
     this.routes = routes;
@@ -62,6 +79,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     stopDeadline();
+    stopSigns();
   }
 
   private void startDeadline(ChannelHandlerContext context) {
@@ -90,6 +108,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     context.channel().config().setAutoRead(false); // There is only one request.
+    if (request.headers().contains(KEEP_ALIVE)) {
+      signs =
+          context
+              .executor()
+              .scheduleWithFixedDelay(
+                  () -> showLife(context), SIGN_SECONDS, SIGN_SECONDS, TimeUnit.SECONDS);
+    }
     var unused =
         routes
             .answer(request, caller(context))
@@ -102,17 +127,56 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         : "an unknown address";
   }
 
+  private void showLife(ChannelHandlerContext context) {
+    if (!isDelayed) {
+      isDelayed = true;
+      DefaultHttpResponse start =
+          new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+      HttpUtil.setTransferEncodingChunked(start, true);
+      setHeaders(start.headers(), "application/octet-stream", "delayed");
+      start.headers().set("X-Accel-Buffering", "no"); // Otherwise nginx holds the signs back.
+      var unused = context.write(start);
+    }
+    var unused =
+        context
+            .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[] {'\n'})))
+            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+  }
+
+  private void stopSigns() {
+    if (signs != null) {
+      signs.cancel(false);
+    }
+  }
+
   private void write(ChannelHandlerContext context, Response response) {
+    stopSigns();
+    startDeadline(context);
+    var unused =
+        context
+            .writeAndFlush(isDelayed ? rest(response) : whole(response))
+            .addListener(ChannelFutureListener.CLOSE);
+  }
+
+  private static HttpContent rest(Response response) {
+    byte[] status = response.status().codeAsText().toByteArray();
+    return new DefaultLastHttpContent(Unpooled.wrappedBuffer(status, response.content()));
+  }
+
+  private static HttpContent whole(Response response) {
     DefaultFullHttpResponse out =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, response.status(), Unpooled.wrappedBuffer(response.content()));
-    HttpHeaders headers = out.headers();
-    headers.set(HttpHeaderNames.CONTENT_TYPE, response.type());
-    headers.setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().length);
+    setHeaders(out.headers(), response.type(), "known");
+    out.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().length);
+    return out;
+  }
+
+  private static void setHeaders(HttpHeaders headers, String type, String keepAlive) {
+    headers.set(HttpHeaderNames.CONTENT_TYPE, type);
+    headers.set(KEEP_ALIVE, keepAlive);
     headers.set(HttpHeaderNames.CONNECTION, "close");
     PROTECTION.forEach(headers::set);
-    startDeadline(context);
-    var unused = context.writeAndFlush(out).addListener(ChannelFutureListener.CLOSE);
   }
 
   /** Closes the connection, for example because the client has closed it. */

@@ -5,7 +5,6 @@ import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +29,7 @@ final class AdminBackupSource implements BackupSource {
    * witness of a static cluster refuses, and is passed over.
    */
   AdminBackupSource(AdminClient client, PrintWriter out) throws IOException {
-    HttpResponse<byte[]> answer;
+    AdminAnswer answer;
     do {
       answer = client.send(true, "/backup/content", Map.of(), AdminClient.READ_TIME);
     } while (answer.statusCode() == HttpURLConnection.HTTP_CONFLICT && client.avoid(answer));
@@ -84,7 +83,7 @@ final class AdminBackupSource implements BackupSource {
 
   @Override
   public long checkpoint(int group) throws IOException {
-    HttpResponse<byte[]> answer =
+    AdminAnswer answer =
         Waiting.during(
             "The checkpoint of group " + group,
             out,
@@ -119,7 +118,7 @@ final class AdminBackupSource implements BackupSource {
     if (holder != null) {
       piece.put("node", holder);
     }
-    HttpResponse<byte[]> answer = client.send(true, "/backup/piece", piece, AdminClient.READ_TIME);
+    AdminAnswer answer = client.send(true, "/backup/piece", piece, AdminClient.READ_TIME);
     if (answer.statusCode() != 200) {
       throw AdminClient.refusal(answer);
     }
@@ -128,7 +127,7 @@ final class AdminBackupSource implements BackupSource {
 
   @Override
   public void holdMessages(long holder, Duration time) throws IOException {
-    HttpResponse<byte[]> answer =
+    AdminAnswer answer =
         client.send(
             true,
             "/backup/hold",

@@ -18,7 +18,6 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminClient implements Transport {
 
   private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
+  private static final Duration SILENCE_TIME = Duration.ofSeconds(10);
   static final Duration READ_TIME = Duration.ofSeconds(60);
 
   /** The time limit for a change. The checkpoints of large machines take long. */
@@ -51,6 +51,7 @@ final class AdminClient implements Transport {
 
   private final HttpClient http;
   private final @Nullable String token;
+  private final Duration silence;
   private List<URI> addresses;
 
   /**
@@ -59,6 +60,12 @@ final class AdminClient implements Transport {
    * @param tls trusts the certificates of the servers; null for the authorities of the JDK
    */
   AdminClient(List<URI> addresses, @Nullable String token, @Nullable SSLContext tls) {
+    this(addresses, token, tls, SILENCE_TIME);
+  }
+
+  AdminClient(
+      List<URI> addresses, @Nullable String token, @Nullable SSLContext tls, Duration silence) {
+    this.silence = silence;
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIME);
     this.http = (tls == null ? builder : builder.sslContext(tls)).build();
@@ -75,13 +82,11 @@ final class AdminClient implements Transport {
     if (request.node() != 0) {
       query.put("node", request.node());
     }
-    boolean reads = request.operation().isReadOnly();
-    HttpResponse<byte[]> answer =
-        send(
-            !reads,
-            "/operations/" + request.operation().wireName(),
-            query,
-            reads ? READ_TIME : CHANGE_TIME);
+    String path = "/operations/" + request.operation().wireName();
+    AdminAnswer answer =
+        request.operation().isReadOnly()
+            ? send(false, path, query, READ_TIME)
+            : change(path, query, CHANGE_TIME);
     JsonObject json = json(answer, "rows");
     return new Report(
         json.getAsJsonArray("rows").asList().stream().map(AdminClient::row).toList(),
@@ -110,12 +115,12 @@ final class AdminClient implements Transport {
   }
 
   /** Makes all further requests go to the server of an answer. */
-  void stayWith(HttpResponse<?> answer) {
+  void stayWith(AdminAnswer answer) {
     addresses = List.of(answer.uri().resolve("/"));
   }
 
   /** Makes further requests avoid the server of an answer. Returns false if there is no other. */
-  boolean avoid(HttpResponse<?> answer) {
+  boolean avoid(AdminAnswer answer) {
     String server = answer.uri().getAuthority();
     List<URI> others =
         addresses.stream().filter(each -> !server.equals(each.getAuthority())).toList();
@@ -127,7 +132,7 @@ final class AdminClient implements Transport {
   }
 
   /** Makes further requests try the server of an answer first. */
-  void prefer(HttpResponse<?> answer) {
+  void prefer(AdminAnswer answer) {
     String server = answer.uri().getAuthority();
     addresses =
         addresses.stream()
@@ -135,12 +140,24 @@ final class AdminClient implements Transport {
             .toList();
   }
 
+  /** Sends a request that must not be executed twice. */
+  AdminAnswer change(String path, Map<String, ?> query, Duration limit) throws IOException {
+    return send(true, false, path, query, limit);
+  }
+
   /**
-   * Sends a request. It goes to the next address only if it cannot have had an effect.
+   * Sends a request whose repetition does no harm.
    *
    * @param isAction whether the request needs POST
    */
-  HttpResponse<byte[]> send(boolean isAction, String path, Map<String, ?> query, Duration limit)
+  AdminAnswer send(boolean isAction, String path, Map<String, ?> query, Duration limit)
+      throws IOException {
+    return send(isAction, true, path, query, limit);
+  }
+
+  /** A request goes to the next address only if it cannot have had an effect. */
+  private AdminAnswer send(
+      boolean isAction, boolean mayRepeat, String path, Map<String, ?> query, Duration limit)
       throws IOException {
     String target =
         path
@@ -151,7 +168,7 @@ final class AdminClient implements Transport {
                 .collect(Collectors.joining("&", query.isEmpty() ? "" : "?", ""));
     List<String> failures = new ArrayList<>();
     for (URI address : addresses) {
-      HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target)).timeout(limit);
+      HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target));
       if (isAction) {
         request.POST(HttpRequest.BodyPublishers.noBody());
       }
@@ -162,7 +179,7 @@ final class AdminClient implements Transport {
         if (!address.equals(addresses.get(addresses.size() - 1))) {
           probe(address);
         }
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        return exchange(request, mayRepeat, limit);
       } catch (ConnectException | HttpConnectTimeoutException unreachable) {
         failures.add(address.getAuthority() + ": cannot connect");
       } catch (NoAnswerException unfit) {
@@ -186,13 +203,26 @@ final class AdminClient implements Transport {
             + " TLS.");
   }
 
+  /** Repeats a request once, on a new connection, if the first one falls silent. */
+  private AdminAnswer exchange(HttpRequest.Builder request, boolean mayRepeat, Duration limit)
+      throws IOException, InterruptedException {
+    try {
+      return new AdminExchange(http, request.copy(), silence).run(limit);
+    } catch (AdminExchange.SilenceException silent) {
+      if (!mayRepeat) {
+        throw silent;
+      }
+      return new AdminExchange(http, request, silence).run(limit);
+    }
+  }
+
   /** Checks, before a request that can take long, that a server runs and has the operations. */
   private void probe(URI address) throws NoAnswerException, InterruptedException {
-    HttpRequest table =
-        HttpRequest.newBuilder(address.resolve("/operations")).timeout(CONNECT_TIME).build();
+    HttpRequest.Builder table =
+        HttpRequest.newBuilder(address.resolve("/operations")).timeout(CONNECT_TIME);
     int status;
     try {
-      status = http.send(table, HttpResponse.BodyHandlers.discarding()).statusCode();
+      status = new AdminExchange(http, table, silence).run(READ_TIME).statusCode();
     } catch (IOException silent) {
       throw new NoAnswerException(
           Objects.requireNonNullElse(silent.getMessage(), "cannot connect"));
@@ -207,7 +237,7 @@ final class AdminClient implements Transport {
    *
    * @throws IOException if it lacks the expected field; the message is the reason of the server
    */
-  static JsonObject json(HttpResponse<byte[]> answer, String expected) throws IOException {
+  static JsonObject json(AdminAnswer answer, String expected) throws IOException {
     JsonObject json = parse(answer);
     if (!json.has(expected)) {
       throw refusal(answer);
@@ -216,7 +246,7 @@ final class AdminClient implements Transport {
   }
 
   /** Returns the reason for which a server has refused a request. */
-  static IOException refusal(HttpResponse<byte[]> answer) {
+  static IOException refusal(AdminAnswer answer) {
     JsonElement error = parse(answer).get("error");
     if (error == null || !error.isJsonPrimitive()) {
       return new NoAnswerException(
@@ -231,7 +261,7 @@ final class AdminClient implements Transport {
   }
 
   /** Returns an answer as JSON; an empty object if it is something else. */
-  private static JsonObject parse(HttpResponse<byte[]> answer) {
+  private static JsonObject parse(AdminAnswer answer) {
     try {
       return JsonParser.parseString(new String(answer.body(), UTF_8)) instanceof JsonObject json
           ? json

@@ -6,7 +6,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
 
   @Override
   protected List<Catalog.Outage> outages() throws IOException {
-    HttpResponse<byte[]> answer =
+    AdminAnswer answer =
         access.client().send(true, "/backup/outages", Map.of(), AdminClient.READ_TIME);
     access.client().stayWith(answer);
     List<Catalog.Outage> found = new ArrayList<>();
@@ -59,10 +58,8 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
 
   @Override
   protected int recover(int group) throws IOException {
-    HttpResponse<byte[]> answer =
-        access
-            .client()
-            .send(true, "/backup/recover", Map.of("group", group), AdminClient.READ_TIME);
+    AdminAnswer answer =
+        access.client().change("/backup/recover", Map.of("group", group), AdminClient.READ_TIME);
     if (answer.statusCode() != 200) {
       throw AdminClient.refusal(answer);
     }

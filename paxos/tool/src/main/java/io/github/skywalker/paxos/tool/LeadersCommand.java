@@ -7,7 +7,6 @@ import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ final class LeadersCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Map<String, String> query =
         group == null ? Map.of() : Map.of("group", Catalog.checkName("GROUP", group));
-    HttpResponse<byte[]> answer =
+    AdminAnswer answer =
         access.client().send(withLocks, withLocks ? "/holders" : "/leaders", query, ANSWER_TIME);
     if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
         || answer.statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {

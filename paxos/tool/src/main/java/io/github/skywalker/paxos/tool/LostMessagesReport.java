@@ -7,7 +7,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.http.HttpResponse;
 import java.util.Locale;
 import java.util.Map;
 
@@ -19,7 +18,7 @@ final class LostMessagesReport {
 
   /** Returns whether all groups were checked. */
   static boolean print(AdminClient client, PrintWriter out) throws IOException {
-    HttpResponse<byte[]> answer =
+    AdminAnswer answer =
         Waiting.during(
             "The search for lost messages",
             out,

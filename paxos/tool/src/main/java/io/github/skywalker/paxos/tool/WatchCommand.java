@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -116,7 +115,7 @@ final class WatchCommand implements Callable<Integer> {
     while (true) {
       String obstacle;
       try {
-        HttpResponse<byte[]> answer = client.send(true, "/feed/events", query, ANSWER_TIME);
+        AdminAnswer answer = client.send(true, "/feed/events", query, ANSWER_TIME);
         if (answer.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
           JsonObject batch = batch(answer);
           hasConnected = true;
@@ -141,7 +140,7 @@ final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private static JsonObject batch(HttpResponse<byte[]> answer) throws IOException {
+  private static JsonObject batch(AdminAnswer answer) throws IOException {
     if (answer.statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
       throw new IOException(
           answer.uri().getAuthority()
