@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.ReplyQueue;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
@@ -32,6 +33,12 @@ import java.util.function.Consumer;
 final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   /** The period of the checks whether requests have become overdue, while the backlog is full. */
   private static final long RECHECK_NANOS = ClientBacklog.OVERDUE_NANOS / 5;
+
+  /** Shows that the connection works, and names no node. Clients of all versions ignore it. */
+  private static final GroupReply SIGN_OF_LIFE =
+      GroupReply.newBuilder().setKind(GroupReply.Kind.RUNNING_NODES).build();
+
+  private static final long SIGN_NANOS = 2 * Silence.TICK_NANOS;
 
   /** Large outputs alone stay below these marks, so that probes and other requests are read. */
   private static final WriteBufferWaterMark HELD_BYTES =
@@ -96,6 +103,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
   private boolean isRecheckDue;
 
+  /** When the last sign of life was sent, or else the connection was opened. */
+  private long signAt;
+
   ClientConnection(
       Channel channel,
       String name,
@@ -112,6 +122,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     this.visitors = visitors;
     this.reporter = reporter;
     this.clock = clock;
+    this.signAt = clock.nanos();
     this.maxValueBytes = maxValueBytes;
     Executor loop = task -> Dialer.executeUnlessClosed(channel.eventLoop(), task);
     this.writer =
@@ -157,6 +168,24 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   }
 
   @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
+    if (frames != null && frames.bytesOfNext() > 0) {
+      showLife();
+    }
+    context.fireChannelReadComplete();
+  }
+
+  /** Tells a client that its questions only wait behind other requests. Rule B4. */
+  private void showLife() {
+    long now = clock.nanos();
+    if (now - signAt >= SIGN_NANOS && !writer.isCongested()) {
+      signAt = now;
+      replies.add(OutgoingReply.of(SIGN_OF_LIFE));
+    }
+  }
+
+  @Override
   public void channelInactive(ChannelHandlerContext context) {
     replies.close();
     context.fireChannelInactive();
@@ -179,6 +208,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
   private void recheck() {
     isRecheckDue = false;
+    showLife();
     considerReading();
   }
 

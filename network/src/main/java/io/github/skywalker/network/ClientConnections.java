@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients that are connected to a node, up to a limit. Thread: network loop. */
 final class ClientConnections {
+  /**
+   * The time after which a silent client is gone, in limits for a stalled transfer. A proxy may
+   * keep a connection that the client has closed, which would use up the places of clients.
+   */
+  private static final int IDLE_FACTOR = 6;
+
   private final ConnectionLoops loops;
   private final int maxClients;
   private final boolean hasPolicy;
@@ -59,6 +65,7 @@ final class ClientConnections {
   /**
    * Takes over a connection whose handshake is complete.
    *
+   * @param keepsAlive whether the client has promised to send a request every few seconds
    * @param answer sends the last message of the handshake, on the loop of the connection
    */
   void add(
@@ -66,6 +73,7 @@ final class ClientConnections {
       ChannelHandler greeter,
       String name,
       String certifiedName,
+      boolean keepsAlive,
       Visitors visitors,
       Runnable answer) {
     ClientConnection client =
@@ -90,6 +98,9 @@ final class ClientConnections {
           StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
           StallDetector.watchSending(
               channel, stallMillis, () -> client.fail("it does not read its replies"));
+          if (keepsAlive) {
+            StallDetector.watchInflow(channel, frames, IDLE_FACTOR * stallMillis);
+          }
           answer.run();
         });
   }

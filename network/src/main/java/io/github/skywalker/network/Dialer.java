@@ -92,7 +92,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
 
   @Override
   public Line connect(Address node, Listener listener) {
-    return dial(node, hello().setClient(true).build(), listener);
+    return dial(node, hello().setClient(true).setKeepsAlive(true).build(), listener);
   }
 
   /** Exchanges cards with a node. */

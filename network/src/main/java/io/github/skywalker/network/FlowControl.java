@@ -5,6 +5,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.proto.BulkMark;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Fragment;
 import io.github.skywalker.proto.LinkProbe;
@@ -17,6 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -27,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Adds flow control to a network, for real and simulated nodes alike. Probes show whether earlier
  * messages are still queued, so that the protocol does not repeat them. Receipts limit the bulk
  * data on its way, so that heartbeats do not wait behind it. Messages to a peer of a version
- * without flow control pass unchanged.
+ * without flow control pass unchanged. A {@link SilenceWatch} replaces connections that carry
+ * nothing.
  *
  * <p>Thread: any.
  */
@@ -42,6 +47,9 @@ public final class FlowControl implements Network, Flow {
   private final Network network;
   private final Map<Integer, PeerFlow> peers = new ConcurrentSkipListMap<>();
   private final AtomicInteger waitingEchoes = new AtomicInteger();
+
+  /** Thread: network loop. */
+  private final Map<Integer, SilenceWatch> watches = new TreeMap<>();
 
   /** Counted apart, so that a read of the disk that hangs stops no echo on the prompt lane. */
   private final AtomicInteger waitingBulkEchoes = new AtomicInteger();
@@ -91,6 +99,11 @@ public final class FlowControl implements Network, Flow {
         : peers.computeIfAbsent(node, id -> new PeerFlow(id, boot, network, loop, clock, options));
   }
 
+  private SilenceWatch watch(int node) {
+    return watches.computeIfAbsent(
+        node, id -> new SilenceWatch(id, network, peer(id), loop, clock));
+  }
+
   /* Network. */
 
   @Override
@@ -107,8 +120,14 @@ public final class FlowControl implements Network, Flow {
   @Override
   public void sendFirst(int node, Envelope message) {
     boolean introduces = message.hasHeartbeat() || message.hasGrant();
-    network.sendFirst(
-        node, introduces ? message.toBuilder().setKnowsFlowControl(true).build() : message);
+    network.sendFirst(node, introduces ? withAbilities(message) : message);
+  }
+
+  private static Envelope withAbilities(Envelope message) {
+    return message.toBuilder()
+        .setKnowsFlowControl(true)
+        .setWatchesSilence(message.hasHeartbeat())
+        .build();
   }
 
   @Override
@@ -230,8 +249,8 @@ public final class FlowControl implements Network, Flow {
     switch (message.getMessageCase()) {
       case LINK_PROBE -> echo(peer(node), message.getLinkProbe());
       case LINK_ECHO -> peer(node).echoed(message.getLinkEcho());
-      case BULK_MARK -> peer(node).marked(message.getBulkMark());
-      case BULK_RECEIPT -> peer(node).confirmed(message.getBulkReceipt());
+      case BULK_MARK -> marked(node, message.getBulkMark());
+      case BULK_RECEIPT -> confirmed(node, message.getBulkReceipt());
       case FRAGMENT -> join(node, fromBoot, message.getFragment(), receiver);
       default -> {
         if (message.getKnowsFlowControl()) {
@@ -239,9 +258,28 @@ public final class FlowControl implements Network, Flow {
         }
         if (message.hasGrant() && message.getGrant().getToBoot() == boot) {
           peer(node).answered(message.getGrant().getSentNanos());
+          watch(node).answered();
+        } else if (message.hasHeartbeat()) {
+          watch(node).heartbeat(message);
         }
         receiver.received(node, fromBoot, message);
       }
+    }
+  }
+
+  private void marked(int node, BulkMark mark) {
+    if (SilenceWatch.isPing(mark)) {
+      watch(node).pinged(mark);
+    } else {
+      peer(node).marked(mark);
+    }
+  }
+
+  private void confirmed(int node, BulkMark receipt) {
+    if (SilenceWatch.isPing(receipt)) {
+      watch(node).answered();
+    } else {
+      peer(node).confirmed(receipt);
     }
   }
 
@@ -292,6 +330,9 @@ public final class FlowControl implements Network, Flow {
     /** The boot counts of the peers that were connected before {@link #attach}. Guarded by this. */
     private final Map<Integer, Integer> early = new HashMap<>();
 
+    /** The peers to which a connection was open before {@link #attach}. Guarded by this. */
+    private final Set<Integer> earlyOutgoing = new TreeSet<>();
+
     private volatile @Nullable FlowControl control;
 
     Arrivals(Receiver receiver) {
@@ -301,7 +342,25 @@ public final class FlowControl implements Network, Flow {
     synchronized FlowControl attach(FlowControl created) {
       early.forEach((node, boot) -> created.peer(node).connected(boot));
       control = created;
+      if (!earlyOutgoing.isEmpty()) {
+        created.loop.execute(() -> watchEarlyOutgoing(created));
+      }
       return created;
+    }
+
+    private synchronized void watchEarlyOutgoing(FlowControl created) {
+      earlyOutgoing.forEach(node -> created.watch(node).outgoingChanged(true));
+    }
+
+    @Override
+    public synchronized void outgoingChanged(int node, boolean isOpen) {
+      FlowControl present = control;
+      earlyOutgoing.remove(node);
+      if (present != null) {
+        present.watch(node).outgoingChanged(isOpen);
+      } else if (isOpen) {
+        earlyOutgoing.add(node);
+      }
     }
 
     @Override

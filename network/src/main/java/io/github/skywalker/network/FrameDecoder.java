@@ -31,6 +31,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private final CRC32C crc = new CRC32C();
   private int maxPayloadBytes;
   private long frames;
+  private volatile long receivedBytes;
 
   /** Holds the bytes that are not decoded yet, from {@link #start} to {@link #end}. */
   private byte[] bytes = EMPTY;
@@ -55,6 +56,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return frames;
   }
 
+  /** The number of all bytes that have arrived. Thread: any. */
+  long receivedBytes() {
+    return receivedBytes;
+  }
+
   /** The number of bytes of the next, incomplete frame that have arrived. */
   int bytesOfNext() {
     return end - start;
@@ -76,6 +82,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   @NotInlined
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the loop of the connection writes.
   private void append(ByteBuf received) {
     try {
       int count = received.readableBytes();
@@ -84,6 +91,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       }
       received.getBytes(received.readerIndex(), bytes, end, count);
       end += count;
+      receivedBytes += count;
     } finally {
       received.release();
     }

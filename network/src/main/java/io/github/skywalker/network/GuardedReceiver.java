@@ -65,6 +65,13 @@ final class GuardedReceiver implements Receiver {
     }
   }
 
+  @Override
+  public void outgoingChanged(int node, boolean isOpen) {
+    if (!closed) {
+      runSafely(() -> receiver.outgoingChanged(node, isOpen));
+    }
+  }
+
   private static void runSafely(Runnable call) {
     try {
       call.run();

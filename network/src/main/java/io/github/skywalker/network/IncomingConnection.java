@@ -54,6 +54,12 @@ final class IncomingConnection extends Connection {
     return identity().boot();
   }
 
+  /** The number of bytes that have arrived; 0 once the connection is closed. */
+  long receivedBytes() {
+    FrameDecoder frames = channel().pipeline().get(FrameDecoder.class);
+    return frames == null ? 0 : frames.receivedBytes();
+  }
+
   /** The id of the peer, and the address that it states. */
   Member member() {
     return identity().member();
@@ -133,6 +139,7 @@ final class IncomingConnection extends Connection {
             .setNamesNodes(hello.getClient())
             .setTakesRuns(hello.getClient())
             .setRelays(hello.getClient())
+            .setKeepsAlive(hello.getClient())
             .build();
     if (hello.getClient()) {
       open();
@@ -140,7 +147,14 @@ final class IncomingConnection extends Connection {
       String name = peerName().replace("a connection", "a client");
       // A node without a policy needs the name too, for the nodes to which it relays.
       String certifiedName = flawOfClientCertificate(true) == null ? nameOfClient() : "";
-      clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
+      clients.add(
+          channel(),
+          this,
+          name,
+          certifiedName,
+          hello.getKeepsAlive(),
+          visitors,
+          () -> send(answer));
     } else {
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), answer))

@@ -133,6 +133,13 @@ final class Link {
     }
   }
 
+  /** Ends the open connection, as if the peer had closed it. */
+  void redial() {
+    if (state == State.OPEN && connection != null) {
+      ended(connection, "it was silent");
+    }
+  }
+
   /** Sends as many waiting messages as the socket accepts, and closes the link. */
   void close() {
     Channel open = sending;

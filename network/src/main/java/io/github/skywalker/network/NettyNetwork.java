@@ -153,6 +153,23 @@ public final class NettyNetwork implements Network {
   }
 
   @Override
+  public long inflow(int node) {
+    Peer peer = peers.find(node);
+    return peer == null ? 0 : peer.inflow();
+  }
+
+  @Override
+  public void redial(int node, Lane lane) {
+    execute(
+        () -> Optional.ofNullable(peers.find(node)).ifPresent(peer -> peer.link(lane).redial()));
+  }
+
+  @Override
+  public void closeIncoming(int node) {
+    execute(() -> Optional.ofNullable(peers.find(node)).ifPresent(Peer::closeIncoming));
+  }
+
+  @Override
   public CompletableFuture<List<Address>> resolve(Address name) {
     return resolver.resolveAll(name);
   }

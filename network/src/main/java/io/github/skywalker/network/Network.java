@@ -110,6 +110,20 @@ public interface Network extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns a number that changes whenever bytes of a peer arrive on the prompt lane, also in the
+   * middle of a message. Thread: network loop.
+   */
+  default long inflow(int node) {
+    return 0;
+  }
+
+  /** Closes the connection to a peer on a lane, if it is open. Another one follows as usual. */
+  default void redial(int node, Lane lane) {}
+
+  /** Closes the connections that a peer has opened. */
+  default void closeIncoming(int node) {}
+
   /** Finds the present addresses of a host name. A name without any stands for itself. */
   default CompletableFuture<List<Address>> resolve(Address name) {
     return CompletableFuture.completedFuture(List.of(name));
@@ -188,5 +202,8 @@ public interface Network extends AutoCloseable {
      * #connected} may follow immediately.
      */
     void disconnected(int node);
+
+    /** Called when the {@link Lane#PROMPT} connection to a peer has opened or ended. */
+    default void outgoingChanged(int node, boolean isOpen) {}
   }
 }

@@ -145,6 +145,21 @@ final class Peer {
     }
   }
 
+  /** See {@link Network#inflow}. */
+  long inflow() {
+    return promptIn == null ? 0 : promptIn.receivedBytes();
+  }
+
+  /** Closes the connections that the node has opened. */
+  void closeIncoming() {
+    for (IncomingConnection connection : new IncomingConnection[] {promptIn, bulkIn}) {
+      if (connection != null) {
+        remove(connection);
+        connection.close();
+      }
+    }
+  }
+
   /* Connections to the node. */
 
   /** Called when an attempt to connect to an address of the node has failed. */
@@ -183,6 +198,7 @@ final class Peer {
       presentAddress = addresses.present(address);
       outage.ended();
       bulk.retryNow();
+      receiver.outgoingChanged(nodeId, true);
     }
     noteBoot(node.boot());
     update();
@@ -193,6 +209,7 @@ final class Peer {
     if (link == prompt) {
       connectedAt = null;
       presentAddress = null;
+      receiver.outgoingChanged(nodeId, false);
     }
     update();
   }
@@ -206,12 +223,7 @@ final class Peer {
   void close() {
     prompt.close();
     bulk.close();
-    for (IncomingConnection connection : new IncomingConnection[] {promptIn, bulkIn}) {
-      if (connection != null) {
-        remove(connection);
-        connection.close();
-      }
-    }
+    closeIncoming();
   }
 
   /**

@@ -97,6 +97,10 @@ final class PeerFlow {
     capableBoot = Math.max(capableBoot, boot);
   }
 
+  synchronized boolean isConnected() {
+    return connectedBoot != 0;
+  }
+
   private boolean isActive() {
     return connectedBoot != 0 && connectedBoot == capableBoot;
   }
@@ -240,6 +244,11 @@ final class PeerFlow {
   synchronized void confirmed(BulkMark receipt) {
     usesBulk = true;
     queue.confirmed(receipt, clock.nanos());
+  }
+
+  /** Begins again with small fragments, in case that the link has become much slower. */
+  synchronized void restartWindow() {
+    window.restart();
   }
 
   synchronized Flow.@Nullable Bulk bulk() {

@@ -60,6 +60,19 @@ final class StallDetector extends ChannelDuplexHandler {
     new StallDetector(channel, () -> receiving(frames), stallMillis, stalled).begin();
   }
 
+  /** Closes a channel on which nothing arrives, although it is being read. */
+  static void watchInflow(Channel channel, FrameDecoder frames, int stallMillis) {
+    Supplier<@Nullable Progress> inflow =
+        () ->
+            new Progress(
+                channel.config().isAutoRead() ? frames : new Object(), frames.receivedBytes());
+    Runnable close =
+        () -> {
+          var unused = channel.close();
+        };
+    new StallDetector(channel, inflow, stallMillis, close).begin();
+  }
+
   private void begin() {
     channel.pipeline().addLast(this);
     startChecks();

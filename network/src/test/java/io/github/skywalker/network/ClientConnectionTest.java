@@ -12,6 +12,7 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.proto.NodeCard;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,6 +85,22 @@ final class ClientConnectionTest {
   @AfterEach
   void close() {
     channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aClientGetsSignsOfLifeWhileItsFrameKeepsArriving() {
+    channel.pipeline().addFirst(new FrameDecoder(1 << 20));
+    byte[] frame =
+        FrameStream.frame(
+            GroupRequests.newBuilder()
+                .addRequests(GroupRequest.newBuilder().setValue(ByteString.copyFrom(new byte[99])))
+                .build());
+    for (int second = 0; second < 10; second++) {
+      now += TimeUnit.SECONDS.toNanos(1);
+      channel.writeInbound(Unpooled.wrappedBuffer(frame, second, 1));
+      channel.runPendingTasks();
+    }
+    assertEquals(5, channel.outboundMessages().size());
   }
 
   private void letRequestsBecomeOverdue() {

@@ -133,6 +133,34 @@ class FlowControlTest {
   }
 
   @Test
+  void theConnectionToAPeerOfVersion6IsReplacedWithGrowingPatienceIfOnlyItsAnswersAreMissing() {
+    List<Integer> waits = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      one.arrivals.outgoingChanged(2, true);
+      one.redials.clear();
+      int seconds = 0;
+      for (; one.redials.isEmpty(); seconds++) {
+        one.inflow++;
+        one.arrivals.received(2, 1, HEARTBEAT.toBuilder().setKnowsFlowControl(true).build());
+        pass(one);
+      }
+      waits.add(seconds);
+    }
+    assertEquals(List.of(11, 21, 41), waits);
+  }
+
+  @Test
+  void aPeerThatSendsNoHeartbeatsKeepsItsConnectionByAnsweringPings() {
+    one.arrivals.outgoingChanged(2, true);
+    for (int seconds = 0; seconds < 60; seconds++) {
+      pass(one);
+      exchange();
+    }
+    assertEquals(List.of(), one.redials);
+    assertEquals(List.of(), two.received);
+  }
+
+  @Test
   void malformedAndOversizedFragmentsAreRefused() {
     Fragment.Builder junk =
         Fragment.newBuilder().setData(ByteString.copyFromUtf8("\n")).setLast(true);
@@ -157,6 +185,8 @@ class FlowControlTest {
     final List<Runnable> timers = new ArrayList<>();
     final List<Envelope> received = new ArrayList<>();
     final List<String> refusals = new ArrayList<>();
+    final List<Lane> redials = new ArrayList<>();
+    long inflow;
     Receiver arrivals;
 
     End(int id) {
@@ -180,6 +210,7 @@ class FlowControlTest {
 
     void deliverTo(End other) {
       while (!wire.isEmpty()) {
+        other.inflow++;
         other.arrivals.received(id, 1, wire.remove());
       }
     }
@@ -221,6 +252,16 @@ class FlowControlTest {
     @Override
     public boolean inLoop() {
       return true;
+    }
+
+    @Override
+    public long inflow(int node) {
+      return inflow;
+    }
+
+    @Override
+    public void redial(int node, Lane lane) {
+      redials.add(lane);
     }
 
     @Override

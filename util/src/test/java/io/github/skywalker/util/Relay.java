@@ -23,6 +23,9 @@ public final class Relay implements Closeable {
           });
   private boolean isBlocked;
 
+  /** Connections that were opened in an earlier generation are silent. */
+  private int generation;
+
   public Relay(InetSocketAddress from, InetSocketAddress to) throws IOException {
     listener.bind(from);
     threads.execute(
@@ -41,14 +44,15 @@ public final class Relay implements Closeable {
   private void connect(Socket accepted, InetSocketAddress to) {
     try (accepted;
         Socket target = new Socket(to.getAddress(), to.getPort())) {
-      threads.execute(() -> copy(target, accepted));
-      copy(accepted, target);
+      int opened = generation();
+      threads.execute(() -> copy(target, accepted, opened));
+      copy(accepted, target, opened);
     } catch (IOException | RejectedExecutionException down) {
       // The caller sees a closed connection.
     }
   }
 
-  private void copy(Socket from, Socket to) {
+  private void copy(Socket from, Socket to, int opened) {
     try (from;
         to) {
       to.setTcpNoDelay(true);
@@ -56,8 +60,10 @@ public final class Relay implements Closeable {
       InputStream in = from.getInputStream();
       for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
         awaitOpen();
+        awaitCloseIfSilent(opened);
         to.getOutputStream().write(bytes, 0, length);
       }
+      awaitCloseIfSilent(opened);
     } catch (IOException | InterruptedException ended) {
       // Both ends see a closed connection.
     }
@@ -69,6 +75,21 @@ public final class Relay implements Closeable {
     }
   }
 
+  private synchronized int generation() {
+    return generation;
+  }
+
+  private synchronized void awaitCloseIfSilent(int opened) throws InterruptedException {
+    while (opened < generation && !listener.isClosed()) {
+      wait();
+    }
+  }
+
+  /** Forwards nothing more on the open connections, not even their end. New ones work. */
+  public synchronized void silenceOpenConnections() {
+    generation++;
+  }
+
   public synchronized void block(boolean blocked) {
     isBlocked = blocked;
     notifyAll();
@@ -76,7 +97,7 @@ public final class Relay implements Closeable {
 
   @Override
   public void close() throws IOException {
-    block(false);
     listener.close();
+    block(false);
   }
 }

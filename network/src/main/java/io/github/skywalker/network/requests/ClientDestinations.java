@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of a client. It connects to a node when a request is first sent there. It also
  * keeps one connection while it is idle, to learn of new nodes. {@link ClientRoutes} decides
- * whether a connection is direct or relayed. Rules J5, J6.
+ * whether a connection is direct or relayed. Rules B4, J5, J6.
  *
  * <p>Thread: the client's loop, unless a method says otherwise.
  */
 public final class ClientDestinations implements Destinations<Address> {
   /** The period in which the client asks for the running nodes. */
-  private static final long REFRESH_NANOS = 1_000_000_000;
+  private static final long REFRESH_NANOS = Silence.TICK_NANOS;
 
   /** The periods between two visits to a node that names the nodes only in its handshake. */
   private static final int PERIODS_PER_VISIT = 10;
@@ -163,13 +163,17 @@ public final class ClientDestinations implements Destinations<Address> {
     loop.at(clock.nanos() + REFRESH_NANOS, this::refresh);
     cluster.forget(node -> !nodes.contains(node));
     refreshes++;
+    List.copyOf(connections.values()).forEach(Connection::closeIfSilent);
     List<Connection> answering =
-        connections.values().stream().filter(each -> each.isOpen() && !each.owesNodes).toList();
+        connections.values().stream()
+            .filter(each -> each.isOpen() && !each.silence.owesAnswer())
+            .toList();
     if (answering.isEmpty()) {
       search();
     } else {
       answering.get(Math.floorMod(refreshes, answering.size())).askForNodes();
     }
+    connections.values().forEach(Connection::askIfDue);
   }
 
   /** Connects to the next known node that has no connection. */
@@ -311,9 +315,7 @@ public final class ClientDestinations implements Destinations<Address> {
 
     private boolean takesRuns;
 
-    /** Whether the node was asked for the running nodes, and has not named them since. */
-    private boolean owesNodes;
-
+    private NodeSilence silence = new NodeSilence(false);
     private boolean isVisited;
 
     /** The value of {@link #refreshes} when the node has last named the running nodes. */
@@ -343,15 +345,28 @@ public final class ClientDestinations implements Destinations<Address> {
       }
       maxValueBytes = Math.max(1, answer.getMaxValueBytes());
       namesNodes = answer.getNamesNodes();
+      silence = new NodeSilence(answer.getKeepsAlive());
       takesRuns = answer.getTakesRuns();
       nodes.succeeded(node);
       named(answer.getCard().getNodesList());
       write();
     }
 
+    void closeIfSilent() {
+      if (isOpen() && namesNodes && silence.tick(line.progressOfFrame())) {
+        line.close("it has sent nothing for " + Silence.CLOSE_TICKS + " s");
+      }
+    }
+
+    void askIfDue() {
+      if (silence.isQuestionDue()) {
+        askForNodes();
+      }
+    }
+
     void askForNodes() {
       if (namesNodes) {
-        owesNodes = true;
+        silence.asked();
         send(DirectLine.ASK_FOR_NODES);
       } else if (refreshes - namedAt >= PERIODS_PER_VISIT && !isVisited) {
         isVisited = true;
@@ -361,7 +376,7 @@ public final class ClientDestinations implements Destinations<Address> {
     }
 
     void named(List<Member> running) {
-      owesNodes = false;
+      silence.answered();
       namedAt = refreshes;
       nodes.learn(running);
     }
@@ -390,14 +405,20 @@ public final class ClientDestinations implements Destinations<Address> {
       }
       if (line.hasRoom(maxQueuedBytes)) {
         line.send(sent);
+        sent.forEach(request -> silence.sent(request.getSerializedSize()));
       } else {
-        owesNodes = false; // The requests are dropped, and their senders repeat them.
+        silence.dropped(); // The requests are dropped, and their senders repeat them.
       }
-      received(refusals);
+      pass(refusals);
     }
 
     @Override
     public void received(List<GroupReply> replies) {
+      silence.heard();
+      pass(replies);
+    }
+
+    private void pass(List<GroupReply> replies) {
       List<Reply> ofGroups = new ArrayList<>(replies.size());
       for (GroupReply reply : replies) {
         if (reply.getKind() == GroupReply.Kind.RUNNING_NODES) {

@@ -137,7 +137,7 @@ public final class ManagedNode {
             typeVersions);
     Arrival arrival = new Arrival(resources, cluster, view, tasks, access, replicas);
     this.drain = new SelfDrain(resources, view, newcomers);
-    RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view);
+    RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view, outages);
     ManagedParts parts =
         new ManagedParts(
             machine,

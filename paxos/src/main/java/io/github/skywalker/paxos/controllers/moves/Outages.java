@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos.controllers.moves;
 
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
@@ -10,9 +12,11 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogNode.Departure;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,9 @@ public final class Outages {
 
   /** No node retires if fewer would stay, because it may return with its votes. */
   private static final int LEAST_STAYING = 3;
+
+  /** The time after which a node that was only behind a silent connection has returned. */
+  private static final long RETURN_NANOS = 2 * Silence.CLOSE_TICKS * Silence.TICK_NANOS;
 
   /** The present outage of a node. */
   private static final class Outage {
@@ -45,6 +52,7 @@ public final class Outages {
   private final ManagedOptions options;
   private final long ephemeralNanos;
   private Map<Integer, Outage> outages = Map.of();
+  private volatile Set<Integer> possiblyLost = Set.of();
   private volatile @Nullable String held;
 
   public Outages(ClusterView view, NodeOptions options) {
@@ -73,6 +81,8 @@ public final class Outages {
       }
     }
     outages = present;
+    possiblyLost =
+        Set.copyOf(Maps.filterValues(present, each -> now - each.since >= RETURN_NANOS).keySet());
     boolean areMany = down > 1 && 100 * down > options.maxDownPercent() * active;
     String lostCatalog = describeLostCatalog();
     held = lostCatalog != null || !areMany ? lostCatalog : describeMany(down, active);
@@ -95,13 +105,24 @@ public final class Outages {
         || view.hasClosed(node.getMember().getNode());
   }
 
-  private static String describeMany(int down, int active) {
+  /**
+   * Whether some nodes are up, or have been down for so long that a recovery may be advised. A
+   * recovery can lose data, and a silent connection is replaced without it. Thread: any.
+   */
+  public boolean mayAdviseRecovery(Collection<Integer> nodes) {
+    return nodes.stream().allMatch(id -> view.isUp(id) || possiblyLost.contains(id));
+  }
+
+  private String describeMany(int down, int active) {
     return down
         + " of "
         + active
         + " nodes are down, more than ManagedOptions.maxDownPercent allows, so their"
-        + " replicas are not created elsewhere. Drain the nodes that will not return. A group that"
-        + " has lost its majority with them needs \"skywalker recover-group\"";
+        + " replicas are not created elsewhere"
+        + (possiblyLost.isEmpty()
+            ? ""
+            : ". Drain the nodes that will not return. A group that has lost its majority with them"
+                + " needs \"skywalker recover-group\"");
   }
 
   private @Nullable String describeLostCatalog() {
@@ -113,10 +134,15 @@ public final class Outages {
     if (2 * down.size() < catalog.getMembersCount()) {
       return null;
     }
-    return "the catalog has no majority, because its members "
-        + down
-        + " are down. No node can join, and no replica is moved. Start these members. If they are"
-        + " lost for good, "
+    String state =
+        "the catalog has no majority, because its members "
+            + down
+            + " are down. No node can join, and no replica is moved";
+    if (2 * down.stream().filter(possiblyLost::contains).count() < catalog.getMembersCount()) {
+      return state;
+    }
+    return state
+        + ". Start these members. If they are lost for good, "
         + (options.ephemeral()
             ? "stop all nodes, and then start empty ones. They found a new cluster without the"
                 + " data. To keep the data, "

@@ -79,6 +79,7 @@ public final class FaultInjector {
     schedule(Fault.PARTED_PAIRS, 1, (random, host) -> links.part(random, pickLeader(random)));
     schedule(Fault.STALLS, 1, links::stall);
     schedule(Fault.RESETS, 1, (random, host) -> links.reset(random));
+    schedule(Fault.SILENCES, 1, links::silence);
     schedule(Fault.DISK_ERRORS, 1, (random, host) -> disks.fail(random, host, false));
     schedule(Fault.FULL_DISKS, 1, (random, host) -> disks.fail(random, host, true));
     schedule(Fault.ROT, 1, disks::rot);
@@ -109,9 +110,12 @@ public final class FaultInjector {
     return crashes;
   }
 
-  /** Ends the second processes of nodes. Called when the faults stop. */
+  /**
+   * Ends the second processes of nodes, and the silent connections. Called when the faults stop.
+   */
   public void end() {
     secondProcesses.end();
+    links.endSilentConnections();
   }
 
   private void schedule(Fault fault, int intervalFactor, Injection injection) {

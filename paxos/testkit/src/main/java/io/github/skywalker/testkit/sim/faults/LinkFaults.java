@@ -55,6 +55,24 @@ final class LinkFaults {
     }
   }
 
+  /** Silences some connections to and from a node. */
+  void silence(SplittableRandom random, Host host) {
+    for (SimConnection connection : fabric.connections()) {
+      boolean isOfHost = connection.toHost() == host.id() || connection.from().host() == host.id();
+      if (isOfHost && random.nextBoolean()) {
+        connection.silence();
+        figures.count("connections silenced");
+      }
+    }
+  }
+
+  /** The nodes would replace them only after ten seconds, which are many leases in most runs. */
+  void endSilentConnections() {
+    List.copyOf(fabric.connections()).stream()
+        .filter(SimConnection::isSilent)
+        .forEach(SimConnection::end);
+  }
+
   /** Delays the messages on some links of a node, in one direction or both. */
   void stall(SplittableRandom random, Host host) {
     long until = scheduler.now() + crashes.randomDuration(random);

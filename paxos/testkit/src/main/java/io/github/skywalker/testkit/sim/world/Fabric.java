@@ -236,6 +236,10 @@ public final class Fabric {
       // Even if the message is lost now, it may be repeated later.
       repeatedAnswers.remember(connection, message);
     }
+    if (connection.isSilent()) {
+      figures.count("messages on silent connections");
+      return;
+    }
     if (conditions.isCut(from, to)) {
       figures.count("messages cut off");
       return;
@@ -303,6 +307,7 @@ public final class Fabric {
     } else if (conditions.isCut(connection.from().host(), connection.toHost())) {
       figures.count("messages cut off");
     } else {
+      connection.delivered();
       taking.run();
     }
   }

@@ -15,6 +15,8 @@ public enum Fault {
   FULL_QUEUES,
   /** Connections break and lose the messages that they carry. */
   RESETS,
+  /** Connections stay open and carry nothing any more, while new ones work. */
+  SILENCES(4),
   /** A bit of a message flips. */
   CORRUPTION,
   /** Links are cut, in one or both directions. */

@@ -67,6 +67,9 @@ public enum Scenario {
   /** A member catches up over a slow link, with the default options; see {@code SlowLink}. */
   LINKS,
 
+  /** Connections fall silent, a node is paused, and a link is slow; see {@code SilencesRun}. */
+  SILENCES,
+
   /** Distant members count votes and confirm reads, while masters and members change. */
   LEARNERS,
 
@@ -193,6 +196,7 @@ public enum Scenario {
     return this == CATALOGS
         || this == ORCHESTRATORS
         || this == REPAIRS
+        || this == SILENCES
         || this == SIZES
         || this == ZONES
         || this == BALANCERS
@@ -216,6 +220,7 @@ public enum Scenario {
     return this == OUTAGES
         || this == ORCHESTRATORS
         || this == LINKS
+        || this == SILENCES
         || this == SITES
         || this == COORDINATION
         || this == REBUILDS
@@ -526,7 +531,7 @@ public enum Scenario {
               .part("window", 0.3, 1)
               .part("load", 0, 0.5)
               .part("reads", 0, 0.3);
-      case LINKS, REBUILDS, PROMISES -> withDefaults();
+      case LINKS, SILENCES, REBUILDS, PROMISES -> withDefaults();
       case BUGS -> withDefaults().part("cluster", 0.5, 0.5).part("segments", 0.3, 0.5);
       case COORDINATION ->
           withDefaults()
@@ -715,6 +720,7 @@ public enum Scenario {
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
       case WITNESSES -> List.of("logs cleaned by witnesses");
       case SITES -> List.of("calls between sites");
+      case SILENCES -> List.of("silent connections replaced");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");

@@ -1,10 +1,13 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.simulation.Scheduler;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * One network connection, from the first attempt to open it to its end. It carries messages in one
@@ -30,6 +33,11 @@ public final class SimConnection {
   private State state = State.DIALLING;
   private long lastArrival;
   private int inFlight;
+  private long inflow;
+  private boolean isSilent;
+
+  /** The ends that have closed this connection since it fell silent. */
+  private final Set<SimNetwork> closedEnds = new HashSet<>();
 
   SimConnection(Fabric fabric, SimNetwork from, Member to, Lane lane) {
     this.fabric = fabric;
@@ -56,7 +64,7 @@ public final class SimConnection {
     return to;
   }
 
-  Lane lane() {
+  public Lane lane() {
     return lane;
   }
 
@@ -66,6 +74,34 @@ public final class SimConnection {
 
   boolean hasEnded() {
     return state == State.ENDED;
+  }
+
+  /**
+   * Lets the connection carry nothing any more, like a proxy that has stopped forwarding. An end
+   * that closes it is not noticed by the other.
+   */
+  public void silence() {
+    isSilent = true;
+  }
+
+  public boolean isSilent() {
+    return isSilent;
+  }
+
+  /** See {@link Network#inflow}. The bytes of a message arrive during its whole way. */
+  long inflow() {
+    long now = fabric.scheduler().now();
+    if (inFlight > 0
+        && !isSilent
+        && !fabric.conditions().isCut(from.host(), toHost)
+        && fabric.conditions().stalledUntil(from.host(), toHost) <= now) {
+      inflow++;
+    }
+    return inflow;
+  }
+
+  void delivered() {
+    inflow++;
   }
 
   public int inFlight() {
@@ -159,6 +195,16 @@ public final class SimConnection {
       fabric.send(this, message);
     } else if (state == State.DIALLING && lane == Lane.BULK) {
       waiting.add(message);
+    }
+  }
+
+  /** Closes one end of the connection. */
+  public void closeAt(SimNetwork end) {
+    if (!isSilent) {
+      end();
+    } else if (closedEnds.add(end)) {
+      state = closedEnds.size() == 2 ? State.ENDED : state;
+      tell(end, end == from ? () -> from.lost(this) : () -> end.left(this));
     }
   }
 

@@ -64,6 +64,7 @@ public final class SimNetwork implements Network {
     boolean isPausing;
 
     boolean connected;
+    boolean hasOutgoing;
 
     Peer(Member member) {
       this.member = member;
@@ -247,6 +248,33 @@ public final class SimNetwork implements Network {
     if (peer != null) {
       endAll(peer);
       process.after(0, () -> update(peer)); // The news of its connections will not find the peer.
+    }
+  }
+
+  @Override
+  public long inflow(int node) {
+    Peer peer = peers.get(node);
+    SimConnection in = peer == null ? null : peer.in.get(Lane.PROMPT);
+    return in == null ? 0 : in.inflow();
+  }
+
+  @Override
+  public void redial(int node, Lane lane) {
+    Peer peer = peers.get(node);
+    SimConnection out = peer == null ? null : peer.out.get(lane);
+    if (out != null && out.isOpen()) {
+      fabric
+          .figures()
+          .count(out.isSilent() ? "silent connections replaced" : "working connections replaced");
+      out.closeAt(this);
+    }
+  }
+
+  @Override
+  public void closeIncoming(int node) {
+    Peer peer = peers.get(node);
+    if (peer != null) {
+      List.copyOf(peer.in.values()).forEach(in -> in.closeAt(this));
     }
   }
 
@@ -451,7 +479,12 @@ public final class SimNetwork implements Network {
 
   private void update(Peer peer) {
     SimConnection out = peer.out.get(Lane.PROMPT);
-    boolean isConnected = out != null && out.isOpen() && peer.in.containsKey(Lane.PROMPT);
+    boolean hasOutgoing = out != null && out.isOpen();
+    if (hasOutgoing != peer.hasOutgoing && !closed) {
+      peer.hasOutgoing = hasOutgoing;
+      receiver.outgoingChanged(peer.member.nodeId(), hasOutgoing);
+    }
+    boolean isConnected = hasOutgoing && peer.in.containsKey(Lane.PROMPT);
     if (isConnected == peer.connected || closed) {
       return;
     }

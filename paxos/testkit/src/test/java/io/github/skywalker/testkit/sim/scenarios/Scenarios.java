@@ -100,6 +100,7 @@ public final class Scenarios {
       case PROMISES -> scripted(cluster -> new PromisesRun(script, cluster).play());
       case OUTAGES -> scripted(cluster -> new OutagesRun(script, cluster).play());
       case COORDINATION -> scripted(cluster -> new CoordinationRun(script, cluster).play());
+      case SILENCES -> scripted(cluster -> new SilencesRun(script, cluster).play());
       case ZONES -> scripted(cluster -> new ZonesRun(script, cluster).play());
       case VOLUMES -> volumes();
       case MANAGED, RETURNS, FEEDS, MANAGED_WITNESSES -> managed();

@@ -69,6 +69,19 @@ public final class SimClientTransport implements ClientTransport {
     losesNextResult = true;
   }
 
+  /** Lets the open connections carry nothing any more, in one direction or in both. */
+  public void silence(boolean toNodes, boolean toClient) {
+    for (Connection connection : connections) {
+      connection.toNode.isSilent |= toNodes && connection.isOpen;
+      connection.toClient.isSilent |= toClient && connection.isOpen;
+    }
+  }
+
+  /** Whether the client still has a connection that has fallen silent. */
+  public boolean hasSilentConnection() {
+    return connections.stream().anyMatch(each -> each.toNode.isSilent || each.toClient.isSilent);
+  }
+
   @Override
   public Line connect(Address node, Listener listener) {
     fabric.figures().count("connections of clients");
@@ -102,6 +115,7 @@ public final class SimClientTransport implements ClientTransport {
     private final int from;
     private final int to;
     private long lastArrival;
+    private boolean isSilent;
 
     Direction(int from, int to) {
       this.from = from;
@@ -109,7 +123,7 @@ public final class SimClientTransport implements ClientTransport {
     }
 
     void carry(Runnable arrival) {
-      if (!fabric.conditions().isCut(from, to)) {
+      if (!isSilent && !fabric.conditions().isCut(from, to)) {
         long due = fabric.scheduler().now() + fabric.conditions().delay(from, to);
         lastArrival = Math.max(lastArrival, due);
         fabric.scheduler().at(lastArrival, arrival);
@@ -127,6 +141,7 @@ public final class SimClientTransport implements ClientTransport {
     private long source;
 
     private SimNetwork node;
+    private boolean isOpen;
     private boolean isClosed;
 
     Connection(int host, Listener listener) {
@@ -152,6 +167,7 @@ public final class SimClientTransport implements ClientTransport {
                     .setNamesNodes(true)
                     .setTakesRuns(true)
                     .setRelays(true)
+                    .setKeepsAlive(true)
                     .build();
             if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
               fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
@@ -174,6 +190,7 @@ public final class SimClientTransport implements ClientTransport {
 
     private void tellUnlessClosed(Runnable event) {
       if (!isClosed) {
+        isOpen = true;
         event.run();
       }
     }

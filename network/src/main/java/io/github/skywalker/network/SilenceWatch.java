@@ -1,0 +1,176 @@
+package io.github.skywalker.network;
+
+import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.network.requests.Silence;
+import io.github.skywalker.proto.BulkMark;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.RunLoop;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the connections with one peer that stay open but carry nothing. TCP does not notice that
+ * if a proxy acknowledges the bytes. Rules B1 to B3.
+ *
+ * <p>The receiver judges the prompt lane, because only it can tell a silent connection from a slow
+ * one: the answer to a heartbeat may wait behind a large message, whose bytes keep arriving.
+ *
+ * <p>A <em>ping</em> is a {@link BulkMark} without a boot count, which all versions with flow
+ * control return at once.
+ *
+ * <p>Thread: network loop.
+ */
+final class SilenceWatch {
+  private static final LabelingLogger log = new LabelingLogger(SilenceWatch.class);
+
+  /** The ticks after which a connection that was being opened has reached both ends. */
+  private static final int OPENING_TICKS = 2;
+
+  /** The limit of {@link #patience}: about ten minutes. */
+  private static final int MAX_PATIENCE = 64 * Silence.CLOSE_TICKS;
+
+  private final int node;
+  private final Network network;
+  private final PeerFlow flow;
+  private final RunLoop loop;
+  private final Clock clock;
+
+  /** Runs while the connection to the peer is open on the prompt lane; otherwise null. */
+  private RunLoop.@Nullable Timer timer;
+
+  private long inflow;
+  private long bulkSettled;
+
+  /** The ticks since the last byte of the peer on the prompt lane. */
+  private int silentTicks;
+
+  /** The ticks since the peer has last answered a heartbeat or a ping. */
+  private int unansweredTicks;
+
+  /** The ticks for which there has been no connection from the peer. */
+  private int unconnectedTicks;
+
+  /** The ticks in which the prompt lane has worked, and a receipt for bulk data was due. */
+  private int bulkTicks;
+
+  /** Whether a heartbeat of version 0.6.0 or earlier has arrived since the last tick. */
+  private boolean hasOldHeartbeat;
+
+  /** The ticks for which a peer of such a version may leave all heartbeats unanswered. */
+  private int patience = Silence.CLOSE_TICKS;
+
+  /** Whether the log has a line about the present silence. */
+  private boolean isLogged;
+
+  SilenceWatch(int node, Network network, PeerFlow flow, RunLoop loop, Clock clock) {
+    this.node = node;
+    this.network = network;
+    this.flow = flow;
+    this.loop = loop;
+    this.clock = clock;
+  }
+
+  static boolean isPing(BulkMark mark) {
+    return mark.getBoot() == 0;
+  }
+
+  /** See {@link Network.Receiver#outgoingChanged}. */
+  void outgoingChanged(boolean isOpen) {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+    if (isOpen) {
+      silentTicks = 0;
+      unansweredTicks = 0;
+      unconnectedTicks = 0;
+      bulkTicks = 0;
+      tickLater();
+    }
+  }
+
+  /** Called when a heartbeat of the peer has arrived. */
+  void heartbeat(Envelope message) {
+    hasOldHeartbeat = !message.getWatchesSilence();
+  }
+
+  /** Called when the peer has answered a heartbeat or a ping. */
+  void answered() {
+    unansweredTicks = 0;
+    isLogged = false;
+  }
+
+  /** Answers a ping, or replaces the connections whose other end the peer has lost. */
+  void pinged(BulkMark ping) {
+    if (ping.getLacksConnection() && timer != null && unansweredTicks >= OPENING_TICKS) {
+      redialAll("it has lost the connection from this node");
+    } else {
+      network.sendFirst(node, Envelope.newBuilder().setBulkReceipt(ping).build());
+    }
+  }
+
+  private void tickLater() {
+    timer = loop.at(clock.nanos() + Silence.TICK_NANOS, this::tick);
+  }
+
+  private void tick() {
+    tickLater();
+    watchBulkLane();
+    long present = network.inflow(node);
+    silentTicks = present == inflow ? silentTicks + 1 : 0;
+    inflow = present;
+    unansweredTicks++;
+    unconnectedTicks = flow.isConnected() ? 0 : unconnectedTicks + 1;
+    if (silentTicks >= Silence.CLOSE_TICKS) {
+      redialAll("nothing has arrived from it for " + silentTicks + " s");
+      network.closeIncoming(node);
+    } else if (hasOldHeartbeat && unansweredTicks > patience) {
+      // The link may only be slow, so the next connection gets more time.
+      patience = Math.min(2 * patience, MAX_PATIENCE);
+      redialAll("it has answered nothing for " + unansweredTicks + " s");
+    } else if (needsAnswer()) {
+      BulkMark.Builder ping =
+          BulkMark.newBuilder().setLacksConnection(unconnectedTicks >= OPENING_TICKS);
+      network.sendFirst(node, Envelope.newBuilder().setBulkMark(ping).build());
+    }
+    hasOldHeartbeat = false;
+  }
+
+  /** Heartbeats may be rare, and a node that starts or has stopped sends and answers none. */
+  private boolean needsAnswer() {
+    return silentTicks >= Silence.ASK_TICKS
+        || unconnectedTicks >= OPENING_TICKS
+        || (hasOldHeartbeat && unansweredTicks > Silence.ASK_TICKS)
+        || (bulkTicks > 0 && unansweredTicks > 1);
+  }
+
+  /**
+   * Receipts return on the prompt lane, so only the ticks in which that lane has answered count.
+   */
+  private void watchBulkLane() {
+    Flow.Bulk bulk = flow.bulk();
+    if (bulk == null || bulk.settled() == bulk.end() || bulk.settled() != bulkSettled) {
+      bulkSettled = bulk == null ? bulkSettled : bulk.settled();
+      bulkTicks = 0;
+    } else if (unansweredTicks == 0 && ++bulkTicks >= Silence.CLOSE_TICKS) {
+      log.info(
+          "Replacing the bulk connection to node {}, because it has confirmed nothing for {} s.",
+          node,
+          bulkTicks);
+      bulkTicks = 0;
+      flow.restartWindow();
+      network.redial(node, Lane.BULK);
+    }
+  }
+
+  private void redialAll(String reason) {
+    if (!isLogged) {
+      isLogged = true;
+      log.info("Replacing the connections to node {}, because {}.", node, reason);
+    }
+    outgoingChanged(false);
+    network.redial(node, Lane.BULK);
+    network.redial(node, Lane.PROMPT);
+  }
+}
