@@ -335,7 +335,8 @@ public interface ClusterControl {
    * same digest keep their states. All others <b>lose theirs</b>, and fetch the right one. A node
    * that is down does so when it returns, also if it has missed the dispute. Without a dispute, the
    * call replaces the states of the replicas that are down, or that wait at a command which the
-   * named one has executed.
+   * named one has executed. Machines without checkpoints execute their logs again instead, and a
+   * new dispute begins if they do not reach the named digest.
    *
    * <p>The call can be repeated. If it has named the wrong node, or that node is lost, name another
    * one whose state is not replaced yet.

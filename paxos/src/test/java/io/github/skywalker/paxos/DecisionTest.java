@@ -12,14 +12,17 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The decision of an operator holds for each replica, also for one that was down. Rules H9, H10.
+ * The decision of an operator holds for each replica, also for one that was down. Rules H9 to H11.
  */
 @VirtualTime
 final class DecisionTest {
@@ -171,6 +174,64 @@ final class DecisionTest {
       assertEquals(24, lab.read(3));
       assertEquals(0, lab.repairs(3));
     }
+  }
+
+  @Test
+  void withoutCheckpointsAReplicaServesIfItsLogYieldsTheNamedState() throws IOException {
+    try (FaultyCounters lab = FaultyCounters.withoutCheckpoints(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      awaitRepair(lab, 0);
+      awaitRepair(lab, 1);
+
+      lab.awaitCounts(12, 12, 12);
+      assertNoDisputeBegins(lab);
+    }
+  }
+
+  @Test
+  void withoutCheckpointsTheDisputeBeginsAgainIfTheLogYieldsAnotherState() throws IOException {
+    try (FaultyCounters lab = FaultyCounters.withoutCheckpoints(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      Wait.seconds(30).until(() -> lab.repairs(2) > 0);
+
+      lab.await(2, State.DISPUTED);
+      Wait.seconds(30).until(() -> lab.report(0).dispute().isPresent());
+
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      lab.awaitCounts(12, 12, 12);
+      assertNoDisputeBegins(lab);
+    }
+  }
+
+  /** Without earlier writes, the replica returns empty. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void withoutCheckpointsAReplicaThatWasDownMustShowTheNamedDigestToo(int before)
+      throws IOException {
+    try (FaultyCounters lab = FaultyCounters.withoutCheckpoints(directory)) {
+      lab.write("x", before);
+      lab.cluster.stop(1);
+      lab.doubling.addAll(List.of(0, 1));
+      lab.write("x", 12);
+      Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
+      lab.doubling.remove(0);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      awaitRepair(lab, 0);
+      lab.cluster.stop(2);
+
+      lab.start(1);
+
+      lab.await(1, State.DISPUTED);
+      assertEquals(before + 12, lab.read(0));
+    }
+  }
+
+  private static void assertNoDisputeBegins(FaultyCounters lab) {
+    Wait.slowly(2, "no dispute")
+        .throughout(
+            () -> IntStream.range(0, 3).allMatch(place -> lab.report(place).dispute().isEmpty()));
   }
 
   @Test

@@ -46,6 +46,7 @@ final class FaultyCounters implements AutoCloseable {
   private final int keptInstances;
   private final Counter[] machines = new Counter[PLACES];
   private final boolean isEphemeral;
+  private final boolean hasCheckpoints;
 
   private final class Counter implements QueryMachine, StreamCheckpoint {
     private final int place;
@@ -77,7 +78,7 @@ final class FaultyCounters implements AutoCloseable {
 
     @Override
     public Optional<Checkpoint> checkpoint() {
-      return Optional.of(this);
+      return hasCheckpoints ? Optional.of(this) : Optional.empty();
     }
 
     @Override
@@ -100,18 +101,24 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   FaultyCounters(Path directory, int keptInstances) throws IOException {
-    this(directory, keptInstances, false);
+    this(directory, keptInstances, false, true);
   }
 
   /** Starts ephemeral nodes. Place 0 has a world whose messages a test can lose. */
   static FaultyCounters ephemeral(Path directory) throws IOException {
-    return new FaultyCounters(directory, 5, true);
+    return new FaultyCounters(directory, 5, true, true);
   }
 
-  private FaultyCounters(Path directory, int keptInstances, boolean isEphemeral)
+  static FaultyCounters withoutCheckpoints(Path directory) throws IOException {
+    return new FaultyCounters(directory, 5, false, false);
+  }
+
+  private FaultyCounters(
+      Path directory, int keptInstances, boolean isEphemeral, boolean hasCheckpoints)
       throws IOException {
     this.keptInstances = keptInstances;
     this.isEphemeral = isEphemeral;
+    this.hasCheckpoints = hasCheckpoints;
     cluster = new ManagedCluster(directory, PLACES);
     if (isEphemeral) {
       cluster.worlds.put(0, new HookedWorld());

@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -59,6 +60,7 @@ public final class StateComparison {
    * @param hosts the ids of all nodes that are known to host the group
    * @param round see {@link Evidence.Digest#round}
    * @param listener is told each difference at once, and must not block. Rule H8.
+   * @param computed is told the own digest of each machine, by its id, and must not block
    */
   public record Source(
       List<Class<?>> machines,
@@ -66,7 +68,8 @@ public final class StateComparison {
       int round,
       Set<Member> members,
       Set<Integer> hosts,
-      Consumer<Evidence> listener) {}
+      Consumer<Evidence> listener,
+      BiConsumer<Integer, Evidence.Digest> computed) {}
 
   /** Captures the states of the machines of a group. */
   public interface Capture {
@@ -206,6 +209,9 @@ public final class StateComparison {
             Version.CURRENT,
             source.hasLoaded,
             source.round);
+    for (int machine : digests.keySet()) {
+      source.computed.accept(machine, own.of(machine).orElseThrow());
+    }
     Envelope message = Envelope.newBuilder().setGroup(group).setStateDigests(own.write()).build();
     for (int host : source.hosts) {
       if (host != node) {

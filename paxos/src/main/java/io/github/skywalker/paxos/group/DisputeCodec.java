@@ -19,20 +19,7 @@ final class DisputeCodec {
             .setStanding(DisputeRecord.Standing.valueOf(state.standing().name()));
     Evidence evidence = state.evidence();
     if (evidence != null) {
-      DisputeRecord.Compared.Builder compared =
-          out.getEvidenceBuilder()
-              .setInstance(evidence.instance())
-              .setMachine(evidence.machine())
-              .addAllMembers(evidence.members());
-      for (Evidence.Digest each : evidence.digests()) {
-        compared
-            .addDigestsBuilder()
-            .setNode(each.node())
-            .setValue(each.value())
-            .setRelease(each.release())
-            .setHasLoaded(each.hasLoaded())
-            .setRound(each.round());
-      }
+      out.setEvidence(write(evidence));
     }
     for (Waiters.Waiter each : state.waiters().all()) {
       out.addWaitersBuilder()
@@ -44,15 +31,39 @@ final class DisputeCodec {
   }
 
   static DisputeRecord.Decided write(Decision decision) {
-    return decision.round() == 0
-        ? DisputeRecord.Decided.getDefaultInstance()
-        : DisputeRecord.Decided.newBuilder()
+    if (decision.round() == 0) {
+      return DisputeRecord.Decided.getDefaultInstance();
+    }
+    DisputeRecord.Decided.Builder out =
+        DisputeRecord.Decided.newBuilder()
             .setRound(decision.round())
             .setNode(decision.node())
             .setInstance(decision.instance())
             .addAllKeepers(decision.keepers())
-            .addAllPassed(decision.passed())
-            .build();
+            .addAllPassed(decision.passed());
+    Evidence named = decision.named();
+    if (named != null) {
+      out.setNamed(write(named));
+    }
+    return out.build();
+  }
+
+  private static DisputeRecord.Compared write(Evidence evidence) {
+    DisputeRecord.Compared.Builder compared =
+        DisputeRecord.Compared.newBuilder()
+            .setInstance(evidence.instance())
+            .setMachine(evidence.machine())
+            .addAllMembers(evidence.members());
+    for (Evidence.Digest each : evidence.digests()) {
+      compared
+          .addDigestsBuilder()
+          .setNode(each.node())
+          .setValue(each.value())
+          .setRelease(each.release())
+          .setHasLoaded(each.hasLoaded())
+          .setRound(each.round());
+    }
+    return compared.build();
   }
 
   static Decision read(DisputeRecord.Decided in) {
@@ -61,7 +72,8 @@ final class DisputeCodec {
         in.getNode(),
         in.getInstance(),
         List.copyOf(in.getKeepersList()),
-        List.copyOf(in.getPassedList()));
+        List.copyOf(in.getPassedList()),
+        in.hasNamed() ? read(in.getNamed()) : null);
   }
 
   static DisputeState read(DisputeRecord in) {
@@ -73,6 +85,7 @@ final class DisputeCodec {
           case IN_USE, UNRECOGNIZED -> DisputeState.Standing.IN_USE;
           case OUTVOTED -> DisputeState.Standing.OUTVOTED;
           case OVERRULED -> DisputeState.Standing.OVERRULED;
+          case UNPROVEN -> DisputeState.Standing.UNPROVEN;
         },
         new Waiters(
             in.getWaitersList().stream()

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of an operator for a group whose replicas disagree: describes the difference, and names
- * the right state. Rules H9, H10.
+ * the right state. Rules H9 to H11.
  *
  * <p>Thread: any for the calls, which run on the group loop.
  */
@@ -153,7 +153,13 @@ public final class Disputes {
             .toList();
     life.step(
         new LifeEvent.DisputeLearned(
-            new Decision(last.round() + 1, last.node(), last.instance(), keepers, last.passed()),
+            new Decision(
+                last.round() + 1,
+                last.node(),
+                last.instance(),
+                keepers,
+                last.passed(),
+                last.named()),
             null));
     return ask().thenCompose(told -> tooLate(node, last));
   }
@@ -242,13 +248,18 @@ public final class Disputes {
                     .filter(at -> at <= named.getAppliedUpTo()))
             .distinct()
             .toList();
+    Evidence digests =
+        life.hasCheckpoints() || evidence == null || !evidence.contains(node)
+            ? null
+            : evidence.like(node);
     log.warn(
         "Group {}: an operator has named the state of node {} as the right one.",
         context.options().id(),
         node);
     life.step(
         new LifeEvent.DisputeLearned(
-            new Decision(known.decision().round() + 1, node, instance, keepers, passed), null));
+            new Decision(known.decision().round() + 1, node, instance, keepers, passed, digests),
+            null));
     return announce(node, files);
   }
 
@@ -269,12 +280,22 @@ public final class Disputes {
               }
               int winner = known.decision().node();
               return winner == node
-                  ? result(Status.OK, "the state of node " + node + " is the right one")
+                  ? result(Status.OK, describeDecision(node))
                   : result(
                       Status.CONFLICT,
                       "another call has named node " + winner + " at the same time");
             },
             context.checkpointLoop());
+  }
+
+  private String describeDecision(int node) {
+    return "the state of node "
+        + node
+        + " is the right one"
+        + (life.hasCheckpoints()
+            ? ""
+            : ". The machines have no checkpoints, so the other replicas execute their logs again,"
+                + " and must reach that state by themselves");
   }
 
   private static List<Integer> nodes(

@@ -43,6 +43,11 @@ public final class LifeLoop {
     return view;
   }
 
+  /** Returns whether the state can be copied to another replica. */
+  boolean hasCheckpoints() {
+    return life.setup().hasCheckpoints();
+  }
+
   /** Steps the life on the group loop. */
   public void post(LifeEvent event) {
     loop.execute(() -> step(event));

@@ -5,7 +5,9 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
+import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
@@ -54,12 +56,8 @@ final class StateCapture {
 
   /** Called after each instance. Captures the states if a comparison is due. */
   void applied(long instance, Applier applier) {
-    if (instance % options.digestInstances() != 0) {
-      return;
-    }
     DisputeState dispute = life.view().dispute();
-    if (dispute.isOverruled()
-        || !comparison.takes(options.id(), instance / options.digestInstances())) {
+    if (dispute.isOverruled() || !(dispute.needsDigestOf(instance) || isDue(instance))) {
       return;
     }
     try {
@@ -67,7 +65,7 @@ final class StateCapture {
           options.id(),
           instance,
           applier.captures()::digests,
-          source(applier, dispute.decision().round()));
+          source(applier, dispute.decision(), instance));
     } catch (IOException | RuntimeException | Error fault) {
       MemoryAlarm.check(fault);
       log.warn(
@@ -80,7 +78,12 @@ final class StateCapture {
     }
   }
 
-  private StateComparison.Source source(Applier applier, int round) {
+  private boolean isDue(long instance) {
+    return instance % options.digestInstances() == 0
+        && comparison.takes(options.id(), instance / options.digestInstances());
+  }
+
+  private StateComparison.Source source(Applier applier, Decision decision, long instance) {
     GroupView now = group.get();
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
@@ -91,9 +94,15 @@ final class StateCapture {
     return new StateComparison.Source(
         code,
         hasLoaded,
-        round,
+        decision.round(),
         now.membership().members(),
         hosts,
-        found -> life.post(new LifeEvent.Compared(found)));
+        found -> life.post(new LifeEvent.Compared(found)),
+        (machine, digest) -> {
+          Evidence named = decision.named();
+          if (named != null && named.instance() == instance && named.machine() == machine) {
+            life.post(new LifeEvent.Replayed(digest));
+          }
+        });
   }
 }

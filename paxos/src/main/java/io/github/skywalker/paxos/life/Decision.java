@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.life;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statement of an operator that the state of one replica is right. Rule H9.
@@ -13,10 +14,17 @@ import java.util.stream.Stream;
  * @param keepers the replicas that are known to have the named state. All others fetch it.
  * @param passed the instances at which replicas were waiting, and which the named one has executed.
  *     Version 0.6.0 needs them to overrule these replicas.
+ * @param named the digests of the keepers, which the other replicas must reach by executing their
+ *     logs. Null if the state can be copied, or has no known digest. Rule H11.
  */
 public record Decision(
-    int round, int node, long instance, List<Integer> keepers, List<Long> passed) {
-  public static final Decision NONE = new Decision(0, 0, 0, List.of(), List.of());
+    int round,
+    int node,
+    long instance,
+    List<Integer> keepers,
+    List<Long> passed,
+    @Nullable Evidence named) {
+  public static final Decision NONE = new Decision(0, 0, 0, List.of(), List.of(), null);
 
   /** The greatest decision counts, also if two operators have decided at once. */
   private static final Comparator<Decision> ORDER =
@@ -32,6 +40,11 @@ public record Decision(
   /** Returns this decision with further keepers. */
   Decision withKeepers(List<Integer> further) {
     List<Integer> all = Stream.concat(keepers.stream(), further.stream()).distinct().toList();
-    return new Decision(round, node, instance, all, passed);
+    return new Decision(round, node, instance, all, passed, named);
+  }
+
+  /** Returns whether the named digests are those of an instance. */
+  public boolean namesDigestOf(long compared) {
+    return named != null && named.instance() == compared;
   }
 }

@@ -33,7 +33,9 @@ public record DisputeState(
     /** A majority has another digest. The state is kept up to date, and serves no request. */
     OUTVOTED,
     /** An operator has named another state, which has not arrived yet. */
-    OVERRULED
+    OVERRULED,
+    /** New machines execute the log, and have not reached the named digest yet. Rule H11. */
+    UNPROVEN
   }
 
   public boolean isOpen() {
@@ -48,6 +50,11 @@ public record DisputeState(
     return standing == Standing.OVERRULED;
   }
 
+  /** Returns whether this replica must compute its digest after an instance. Rule H11. */
+  public boolean needsDigestOf(long instance) {
+    return standing == Standing.UNPROVEN && decision.namesDigestOf(instance);
+  }
+
   /** Returns whether the state of a node may replace that of this replica. */
   public boolean acceptsStateOf(int node) {
     return !isOpen() && (!isOverruled() || decision.keepers().contains(node));
@@ -58,9 +65,21 @@ public record DisputeState(
     Evidence current =
         found.only(
             each -> each.round() >= decision.round() || decision.keepers().contains(each.node()));
-    return current.differs() && current.instance() > decision.instance()
-        ? with(current, self, skips)
-        : this;
+    boolean counts =
+        current.instance() > decision.instance() || decision.namesDigestOf(current.instance());
+    return counts && current.differs() ? with(current, self, skips) : this;
+  }
+
+  /** Adds the digest that the log has yielded. It must be the named one. Rule H11. */
+  DisputeState replayed(Evidence.Digest own, Skips skips) {
+    Evidence named = decision.named();
+    if (named == null || standing != Standing.UNPROVEN || own.round() != decision.round()) {
+      return this;
+    }
+    Evidence both = named.with(own);
+    return both.differs() && !skips.span(both.instance())
+        ? with(both, own.node(), skips).with(Standing.OUTVOTED)
+        : with(Standing.IN_USE);
   }
 
   /**
@@ -77,6 +96,9 @@ public record DisputeState(
       next =
           new DisputeState(
               its, null, 0, keeps ? Standing.IN_USE : Standing.OVERRULED, Waiters.NONE);
+      if (keeps && !its.keepers().contains(self)) {
+        next = next.with(ofNewState(its));
+      }
     }
     return found == null || decision.supersedes(its) ? next : next.with(found, self, skips);
   }
@@ -91,6 +113,10 @@ public record DisputeState(
       next = found.outvotes(self) ? Standing.OUTVOTED : Standing.IN_USE;
     }
     return new DisputeState(decision, found, isOpen() ? since : found.instance(), next, waiters);
+  }
+
+  private DisputeState with(Standing next) {
+    return new DisputeState(decision, evidence, since, next, waiters);
   }
 
   DisputeState with(Waiters next) {
@@ -129,9 +155,12 @@ public record DisputeState(
 
   /** Notes that the overruled state is gone. */
   DisputeState replaced() {
-    return isOverruled()
-        ? new DisputeState(decision, evidence, since, Standing.IN_USE, waiters)
-        : this;
+    return isOverruled() ? with(ofNewState(decision)) : this;
+  }
+
+  /** Returns the standing of a state that is built after a decision. */
+  private static Standing ofNewState(Decision last) {
+    return last.named() == null ? Standing.IN_USE : Standing.UNPROVEN;
   }
 
   /** Returns whether a node has a digest in the dispute, or was named in the last decision. */

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.life;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The digests of one machine on several replicas, after the same instance. Rule H8.
@@ -42,7 +43,7 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
     return 2 * nodes.stream().filter(members::contains).count() > members.size();
   }
 
-  boolean contains(int node) {
+  public boolean contains(int node) {
     return digests.stream().anyMatch(each -> each.node == node);
   }
 
@@ -61,6 +62,19 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
 
   boolean differs() {
     return digests.stream().map(Digest::value).distinct().count() > 1;
+  }
+
+  /** Returns the digests that equal that of a node. */
+  public Evidence like(int node) {
+    return only(each -> equalTo(node).contains(each.node));
+  }
+
+  Evidence with(Digest further) {
+    List<Digest> all =
+        Stream.concat(digests.stream(), Stream.of(further))
+            .sorted(Comparator.comparingInt(Digest::node))
+            .toList();
+    return new Evidence(instance, machine, members, all);
   }
 
   Evidence only(Predicate<Digest> counts) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one replica: an event in, effects out. Rules H1 to H10.
+ * The life of one replica: an event in, effects out. Rules H1 to H11.
  *
  * <pre>
  * OPENING --> SERVING
@@ -83,6 +83,10 @@ public final class Life {
   /** Returns the state after the last step. */
   public LifeView view() {
     return view;
+  }
+
+  public Setup setup() {
+    return setup;
   }
 
   /** Returns whether an effect with this ticket is the present step of a rebuild. */
@@ -393,6 +397,11 @@ public final class Life {
             "the states of the replicas differ, and the nodes cannot settle that in their present"
                 + " format. The log has the details";
       }
+    }
+
+    @Override
+    public void replayed(Evidence.Digest digest) {
+      follow(dispute.replayed(digest, skips));
     }
 
     @Override

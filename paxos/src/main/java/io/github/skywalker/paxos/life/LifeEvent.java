@@ -153,6 +153,14 @@ public sealed interface LifeEvent {
     }
   }
 
+  /** The machines have executed the log up to the digest that a decision names. Rule H11. */
+  record Replayed(Evidence.Digest digest) implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.replayed(digest);
+    }
+  }
+
   /** Another replica has told its part of a {@link DisputeState}, or an operator has decided. */
   record DisputeLearned(Decision decision, @Nullable Evidence evidence) implements LifeEvent {
     @Override
@@ -266,6 +274,8 @@ public sealed interface LifeEvent {
     void machinesCreated(MachinesCreated event);
 
     void compared(Compared event);
+
+    void replayed(Evidence.Digest digest);
 
     void disputeLearned(DisputeLearned event);
 

@@ -119,7 +119,8 @@ final class DifferenceReportTest {
               if (found.outvotes(1)) {
                 outvoted.add(group);
               }
-            });
+            },
+            (machine, digest) -> {});
     assertDoesNotThrow(
         () ->
             comparison.compare(group, instance, () -> new TreeMap<>(Map.of(1001, state)), source));

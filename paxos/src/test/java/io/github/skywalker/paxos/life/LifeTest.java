@@ -262,7 +262,7 @@ final class LifeTest {
 
   private static LifeEvent named(int round, int node) {
     return new LifeEvent.DisputeLearned(
-        new Decision(round, node, CHOSEN, List.of(node), List.of()), null);
+        new Decision(round, node, CHOSEN, List.of(node), List.of(), null), null);
   }
 
   @Test
@@ -301,7 +301,7 @@ final class LifeTest {
   @Test
   void theFetchedStateContainsTheInstanceOfTheDecision() {
     fetchesFromThird();
-    Decision ahead = new Decision(2, 3, CHOSEN + 5, List.of(3), List.of());
+    Decision ahead = new Decision(2, 3, CHOSEN + 5, List.of(3), List.of(), null);
     rebuilds(new LifeEvent.DisputeLearned(ahead, null), "StoreDispute AskReplicas");
     assertEquals(CHOSEN + 5, life.view().wantedInstance());
   }
