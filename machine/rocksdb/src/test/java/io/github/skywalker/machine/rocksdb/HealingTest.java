@@ -497,7 +497,10 @@ class HealingTest {
                       .toList()
                       .stream()
                       .map(CompletableFuture::join)
-                      .allMatch(HealingTest::isDone));
+                      .filter(result -> !isDone(result))
+                      .map(result -> result.status() + " " + result.detail())
+                      .toList(),
+              List::isEmpty);
     }
   }
 }
