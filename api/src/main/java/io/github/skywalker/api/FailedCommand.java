@@ -64,7 +64,10 @@ public record FailedCommand(
     EXECUTED,
     /** It runs, and has not reached the instance yet. */
     BEHIND,
-    /** It has not answered, or has halted earlier. It may have executed the instance. */
+    /**
+     * It has not answered, has halted earlier, or cannot catch up during a dispute. It may have
+     * executed the instance.
+     */
     DOWN
   }
 }

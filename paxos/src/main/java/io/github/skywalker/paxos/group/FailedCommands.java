@@ -114,7 +114,19 @@ public final class FailedCommands {
         List.copyOf(replicas.values()));
   }
 
-  private static Replica replica(int node, MachinesTold answer, MachineFailure failure) {
+  /**
+   * Whether a replica cannot reach the failed command before a skip. An overruled one needs a state
+   * beyond it, and a dispute withholds all checkpoints. Rule K3.
+   */
+  private boolean awaitsSkip(MachinesTold answer, MachineFailure failure) {
+    return answer.getState() == MachinesTold.State.RUNNING
+        ? life.view().isInDispute()
+            && Math.max(answer.getChosenUpTo(), answer.getAppliedUpTo()) < failure.instance()
+        : answer.getState() == MachinesTold.State.OUTDATED
+            && DisputeCodec.read(answer.getDispute()).isOverruled();
+  }
+
+  private Replica replica(int node, MachinesTold answer, MachineFailure failure) {
     String applied = "it has executed up to instance " + answer.getAppliedUpTo();
     if (ReplicaSurvey.read(answer).hasExecuted(failure.instance())) {
       return new Replica(node, State.EXECUTED, List.of(), applied);
@@ -122,6 +134,10 @@ public final class FailedCommands {
     if (answer.getFailedAt() == failure.instance()) {
       return new Replica(
           node, State.FAILED, List.copyOf(answer.getCommandsList()), answer.getDetail());
+    }
+    if (answer.getState() == MachinesTold.State.RUNNING && awaitsSkip(answer, failure)) {
+      return new Replica(
+          node, State.DOWN, List.of(), applied + ", and gets no checkpoint during the dispute");
     }
     return answer.getState() == MachinesTold.State.RUNNING
         ? new Replica(node, State.BEHIND, List.of(), applied)
@@ -189,7 +205,8 @@ public final class FailedCommands {
             "node "
                 + context.node()
                 + " does not vote in the group. Repeat the call on a member that does");
-      } else if (!hasMajorityFailed(failure, answers)) {
+      } else if (!ReplicaSurvey.read(answers)
+          .hasMajorityFailed(instance, context.node(), ableMembers(failure, answers))) {
         end(
             Status.UNAVAILABLE,
             "no majority of the members has failed at the command. Start more of them. If a"
@@ -204,6 +221,13 @@ public final class FailedCommands {
                 new Skip(instance, command, next),
                 answer -> context.loop().execute(() -> proposed(answer)));
       }
+    }
+
+    /** Returns the full members that can reach the command. The operator has named the others. */
+    private List<Integer> ableMembers(MachineFailure failure, Map<Integer, MachinesTold> answers) {
+      return parts.roles().full().stream()
+          .filter(node -> !answers.containsKey(node) || !awaitsSkip(answers.get(node), failure))
+          .toList();
     }
 
     private @Nullable ControlResult refusal(List<Replica> replicas) {
@@ -242,8 +266,8 @@ public final class FailedCommands {
               Status.UNAVAILABLE,
               "the members "
                   + unknown
-                  + " are down, and may have executed the command. Start them, or name them as down"
-                  + " to skip the command anyway");
+                  + " are down or wait for a state, and may have executed the command. Start them,"
+                  + " or name them as down to skip the command anyway");
     }
 
     /** The machines have stopped, so the result of the proposal does not tell its verdict. */
