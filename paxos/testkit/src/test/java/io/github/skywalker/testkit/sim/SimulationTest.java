@@ -13,7 +13,6 @@ import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -42,9 +41,6 @@ class SimulationTest {
   /** The smallest number of seeds for which the figures are checked. */
   private static final int ENOUGH_SEEDS = 400;
 
-  /** The number of seeds in which the scenario {@code mixed} must reach all possible pairs. */
-  private static final int SEEDS_FOR_ALL_PAIRS = 1_000;
-
   /** The most seeds of each scenario, unless {@code -DscenarioSeeds} sets their number. */
   private static final int SEEDS_OF_EACH_SCENARIO = 40;
 
@@ -58,14 +54,7 @@ class SimulationTest {
       assertHappened(outcome.figures());
     }
     if (SCENARIO == Scenario.MIXED) {
-      checkPairs(outcome.figures());
-    }
-  }
-
-  private static void checkPairs(Figures figures) {
-    System.out.println(Pairs.table(figures));
-    if (figures.of("seeds") >= SEEDS_FOR_ALL_PAIRS) {
-      assertEquals(List.of(), Pairs.unexpected(figures));
+      System.out.println(Pairs.table(outcome.figures()));
     }
   }
 

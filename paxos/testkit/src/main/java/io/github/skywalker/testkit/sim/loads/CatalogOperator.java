@@ -143,6 +143,12 @@ public final class CatalogOperator implements GroupNames {
     if (swarm.has(Feature.FOLLOWERS)) {
       beginMoves();
     }
+    if (swarm.has(Feature.RESIZES)) {
+      recur("resize", swarm.runNanos / 4, this::resize);
+    }
+    if (swarm.has(Feature.PAUSED_MOVES)) {
+      recur("pause moves", swarm.runNanos / 3, this::pause);
+    }
     if (swarm.has(Feature.ZONES)) {
       recur("zone outage", swarm.runNanos / 2, this::stopZone);
     }

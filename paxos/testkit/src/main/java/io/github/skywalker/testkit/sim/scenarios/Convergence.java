@@ -12,6 +12,7 @@ import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.IdleGroups;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
@@ -211,7 +212,9 @@ final class Convergence {
         .memberships()
         .forEach(
             (version, members) -> {
-              if (members.size() < group.leastReplicas) {
+              // A group shrinks if an ephemeral member closes, and no node can replace it.
+              if (members.size() < group.leastReplicas
+                  && !script.swarm.has(Feature.EPHEMERAL_NODES)) {
                 script
                     .fabric
                     .judge()

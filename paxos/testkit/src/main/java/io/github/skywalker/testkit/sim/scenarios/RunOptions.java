@@ -44,7 +44,8 @@ final class RunOptions {
           figures.count(RightStates.DIFFERENCES);
           if (swarm.seed.scenario() == Scenario.REBUILDS
               || swarm.seed.scenario() == Scenario.BUGS
-              || swarm.has(Feature.DISPUTES)) {
+              || swarm.has(Feature.DISPUTES)
+              || swarm.has(Feature.DIVERGING_RELEASES)) {
             return; // These runs give machines a bug, and compare the states themselves.
           }
           judge.fail(

@@ -123,6 +123,10 @@ public final class ManagedHosts {
   }
 
   public ManagedOptions options(Host host, GroupType type) {
+    return builder(host, type).build();
+  }
+
+  public ManagedOptions.Builder builder(Host host, GroupType type) {
     List<Host> join = host == stranger && isStrangerAlone ? List.of(host) : joinHosts();
     ManagedOptions.Builder options =
         ManagedOptions.builder()
@@ -140,7 +144,7 @@ public final class ManagedHosts {
     }
     nextOptions.getOrDefault(host, same -> {}).accept(options);
     nextOptions.remove(host);
-    return options.build();
+    return options;
   }
 
   /** Starts a host with other options than its usual ones. */
@@ -231,8 +235,13 @@ public final class ManagedHosts {
   }
 
   public void emptyDisk(Host host) {
-    script.fabric.trace().event(host.id(), "gets an empty disk");
     script.fabric.figures().count("emptied disks");
+    renewDisk(host);
+  }
+
+  /** Gives a host an empty disk, which does not count as a fault. */
+  public void renewDisk(Host host) {
+    script.fabric.trace().event(host.id(), "gets an empty disk");
     joined.remove(host);
     host.renewDisk();
     host.setNodeId(host.id());

@@ -41,7 +41,7 @@ public final class NetworkConditions {
 
   public NetworkConditions(Swarm swarm, Draws draws) {
     this.swarm = swarm;
-    nodes = swarm.allNodes() + 1;
+    nodes = swarm.allNodes() + 1 + (swarm.has(Feature.NEIGHBOURS) ? Swarm.HOSTS_OF_NEIGHBOUR : 0);
     slowness = new double[nodes * nodes];
     extraDelays = new long[nodes * nodes];
     cuts = new int[nodes * nodes];

@@ -4,7 +4,6 @@ import io.github.skywalker.simulation.Draws;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The subject of a run. {@link #SWARM} combines faults of all kinds. Each other scenario
@@ -119,12 +118,6 @@ public enum Scenario {
   /** Any subset of the machines has a bug, and an operator acts meanwhile; see {@code BugsRun}. */
   BUGS,
 
-  /**
-   * An orchestrator that knows only readiness renews and scales the nodes; see {@code
-   * OrchestratorRun}.
-   */
-  ORCHESTRATORS,
-
   /** Groups with feeds and messages come, go and halt; see {@code PromisesRun}. */
   PROMISES,
 
@@ -148,7 +141,9 @@ public enum Scenario {
 
   /** Like {@link #MANAGED}, with one or two witnesses; see also {@code WitnessTasks}. */
   MANAGED_WITNESSES,
-  /** A managed cluster with any combination of the {@link Feature}s; see {@code MixedRun}. */
+  /**
+   * A managed cluster with any combination of {@link Feature}s and faults; see {@code MixedRun}.
+   */
   MIXED;
 
   /** Finds a scenario by its name in lower case. */
@@ -194,7 +189,6 @@ public enum Scenario {
   /** Whether a {@code ManagedScript} runs the cluster. */
   public boolean hasManagedScript() {
     return this == CATALOGS
-        || this == ORCHESTRATORS
         || this == REPAIRS
         || this == SILENCES
         || this == SIZES
@@ -218,7 +212,6 @@ public enum Scenario {
   /** Whether the periods and sizes are the defaults of the library, because the run measures. */
   boolean hasDefaults() {
     return this == OUTAGES
-        || this == ORCHESTRATORS
         || this == LINKS
         || this == SILENCES
         || this == SITES
@@ -241,11 +234,7 @@ public enum Scenario {
   /** Returns the features of a run. */
   Set<Feature> features(Draws draws) {
     return switch (this) {
-      case MIXED ->
-          Set.copyOf(
-              Stream.of(Feature.values())
-                  .filter(feature -> draws.of("swarm, feature " + feature).nextBoolean())
-                  .toList());
+      case MIXED -> Feature.draw(draws);
       case FEEDS -> Set.of(Feature.FEEDS, Feature.CONSUMERS, Feature.MESSAGES);
       case PROMISES -> Set.of(Feature.MESSAGES);
       case RELEASES, ROLLOUTS -> Set.of(Feature.VERSIONS, Feature.SKIPS);
@@ -425,8 +414,9 @@ public enum Scenario {
               .part("load", 0, 0.3);
       case MIXED ->
           managed()
-              .always(Fault.RESTARTS)
-              .often(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS)
+              .often(Fault.RESTARTS, Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS)
+              .sometimes(Fault.LATE_REPETITION, Fault.CORRUPTION, Fault.STALLS, Fault.PARTED_PAIRS)
+              .sometimes(Fault.FULL_QUEUES, Fault.SUSPENSIONS, Fault.SLOW_DISKS)
               .sometimes(Fault.BLACKOUTS, Fault.PAUSES, Fault.SLOW_MACHINES, Fault.RETIREMENTS)
               .sometimes(
                   Fault.LOSS, Fault.REPETITION, Fault.REORDERING, Fault.RESETS, Fault.PARTITIONS)
@@ -441,6 +431,7 @@ public enum Scenario {
               .part("strikes of BLACKOUTS", 0, 0.6)
               .part("strikes of DISK_ERRORS", 0, 0.6)
               .part("strikes of FULL_DISKS", 0, 0.6)
+              .part("loss", 0, 0.5) // A closing node must be able to move its replicas in time.
               .part("disk", 0.4, 0.8)
               .part("retry", 0.3, 0.6)
               .part("window", 0, 0.3)
@@ -541,8 +532,7 @@ public enum Scenario {
               .part("distance", 0.8, 1)
               .part("segments", 0.6, 0.7)
               .part("disk", 0, 0.4);
-      case ORCHESTRATORS ->
-          withDefaults().always(Fault.CHANGES).part("spares", 1, 1).part("segments", 0.3, 0.5);
+
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
       case OUTAGES -> withDefaults().part("segments", 1, 1);
       case SITES ->
@@ -706,7 +696,6 @@ public enum Scenario {
               "results on the disk",
               "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
-      case ORCHESTRATORS -> List.of("faults in a rollout", "rows that outlast a rollout");
       case BALANCERS -> List.of("steps of managed scripts", "connections through a balancer");
       case PROMISES, OUTAGES -> List.of("steps of managed scripts");
       case COORDINATION ->
@@ -736,7 +725,7 @@ public enum Scenario {
               "checkpoints loaded",
               "membership changes",
               "transfers on their way at a restore");
-      case MIXED -> List.of("stops in good order that ended", "routed proposal: OK", "query: OK");
+      case MIXED -> List.of("steps of managed scripts", "routed proposal: OK", "query: OK");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded", "entries with a run");
       case RELEASES, ROLLOUTS ->
           List.of("machines that threw", "skip: OK", "versions raised", "membership changes");

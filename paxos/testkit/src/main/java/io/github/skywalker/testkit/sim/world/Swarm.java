@@ -23,6 +23,9 @@ public final class Swarm {
    */
   public static final double MEAN_BURST = 1.3;
 
+  /** The number of further hosts in the network with {@link Feature#NEIGHBOURS}. */
+  public static final int HOSTS_OF_NEIGHBOUR = 3;
+
   private static final int FIRST_MACHINE = 1001;
 
   /** The length of the run of a scenario, in leases. */
@@ -182,7 +185,9 @@ public final class Swarm {
       faults.clear();
     }
     faults.removeAll(reduction.without());
-    spares = has(Fault.CHANGES) && experiment == null ? 1 + below("spares", 3) : 0;
+    int drawnSpares = has(Fault.CHANGES) && experiment == null ? 1 + below("spares", 3) : 0;
+    // All instances of a rollout may terminate at once, beside their replacements.
+    spares = has(Feature.EPHEMERAL_NODES) ? founders : drawnSpares;
     boolean mayFollow =
         (seed.scenario().isSwarm()
                 || seed.scenario() == Scenario.BRIDGES

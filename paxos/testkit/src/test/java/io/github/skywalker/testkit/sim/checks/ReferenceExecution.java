@@ -50,6 +50,9 @@ public final class ReferenceExecution {
     /** The nodes on which it was executed without an exception. */
     final Set<Integer> executors = new HashSet<>();
 
+    /** The build whose bug it triggers; null if there is none. */
+    public @Nullable Build triggers;
+
     public @Nullable ProposeResult result;
 
     /** Its index among the chosen commands; -1 until it is chosen. */

@@ -6,6 +6,7 @@ import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.io.IOException;
@@ -150,6 +151,9 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
       thrownAt = command;
       state.clear(0, command.position / 2);
       figures.count("machines that threw");
+      if (command.triggers != null) {
+        figures.count(Feature.THROWING_RELEASES.figure());
+      }
       throw new IllegalStateException("The machine fails at " + command);
     }
     return command;

@@ -2,49 +2,77 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.testkit.sim.checks.Divergences;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Gives any subset of the hosts wrong digests for a while, and ends the disputes. All states are
- * right, so it names any member, and all other checks of the run apply. Rules H8, H9.
+ * Gives any subset of the hosts wrong digests for a while, and ends the disputes. While all states
+ * are right, it names any member. After a divergence it names a right state if one runs, with
+ * {@link Feature#WRONG_DECISIONS} only just after a wrong one. Rules H8 to H10.
  */
 @NullMarked
 public final class DisputeOperator {
 
+  private static final int PATIENCE_LEASES = 6;
+
   private final Script script;
   private final Agenda agenda;
+  private final Divergences divergences;
   private final SplittableRandom decisions;
+
+  /** The time of the last decision in each group. */
+  private final Map<Integer, Long> decidedAt = new HashMap<>();
+
+  /** The groups in which a wrong state was named on purpose. */
+  private final Set<Integer> mistaken = new HashSet<>();
+
+  /** The process of the call that waits, for each group that has diverged. */
+  private final Map<Integer, SimProcess> calls = new HashMap<>();
 
   /** The time until which the digests of each host are wrong. */
   private final Map<Host, Long> wrongUntil = new HashMap<>();
 
-  public DisputeOperator(Script script, Agenda agenda) {
+  public DisputeOperator(Script script, Agenda agenda, Divergences divergences) {
+    this.divergences = divergences;
     this.script = script;
     this.agenda = agenda;
     this.decisions = agenda.draws().of("decisions");
   }
 
-  /** Returns the present digest of the machines on a host. */
-  public Optional<StateDigest> digest(Host host) {
+  /** Returns the present error in the digests of a host; empty if the run has no digests. */
+  public Optional<Byte> digestError(Host host) {
     boolean isWrong =
         !agenda.hasStopped() && script.fabric.scheduler().now() < wrongUntil.getOrDefault(host, 0L);
-    byte[] digest = {(byte) (isWrong ? 1 + host.id() % 2 : 0)};
-    return script.swarm.has(Feature.DISPUTES) ? Optional.of(() -> digest) : Optional.empty();
+    return hasDigests() ? Optional.of((byte) (isWrong ? 1 + host.id() % 2 : 0)) : Optional.empty();
   }
 
-  /** Begins the faults, which wait for the newest format, and the decisions, which outlast them. */
-  public void begin(BooleanSupplier hasNewestFormat) {
+  private boolean hasDigests() {
+    return script.swarm.has(Feature.DISPUTES) || script.swarm.has(Feature.DIVERGING_RELEASES);
+  }
+
+  /** Begins the faults, at the times that a test allows, and the decisions, which outlast them. */
+  public void begin(BooleanSupplier mayDiffer) {
+    if (hasDigests()) {
+      watch();
+    }
+    if (script.swarm.has(Feature.DIVERGING_RELEASES)) {
+      agenda.recur("query the states", script.swarm.leaseNanos / 2, random -> queryAll());
+    }
     if (!script.swarm.has(Feature.DISPUTES)) {
       return;
     }
@@ -54,12 +82,19 @@ public final class DisputeOperator {
         random -> {
           long end = script.fabric.scheduler().now() + random.nextLong(4 * script.swarm.leaseNanos);
           for (Host host : script.hosts) {
-            if (random.nextBoolean() && hasNewestFormat.getAsBoolean()) {
+            if (random.nextBoolean() && mayDiffer.getAsBoolean()) {
               wrongUntil.put(host, end);
             }
           }
         });
-    watch();
+  }
+
+  private void queryAll() {
+    for (Host host : script.hosts) {
+      if (host.isOpen() && !host.isWitness()) {
+        Script.node(host).groups().forEach(group -> divergences.query(host, group));
+      }
+    }
   }
 
   private void watch() {
@@ -71,33 +106,135 @@ public final class DisputeOperator {
           .filter(this::needsDecision)
           .forEach(report -> decide(host, report));
     }
-    script
-        .fabric
-        .scheduler()
-        .after(1 + decisions.nextLong(2 * script.swarm.leaseNanos), this::watch);
+    script.fabric.scheduler().after(1 + decisions.nextLong(script.swarm.leaseNanos), this::watch);
   }
 
   /** A replica that is being rebuilt may wait for a named state that is lost. */
   private boolean needsDecision(GroupReport report) {
     return report.membership().contains(report.nodeId())
         && (report.dispute().isPresent()
-            || (report.state() == GroupReport.State.REBUILDING && decisions.nextBoolean()));
+            || (report.state() == GroupReport.State.REBUILDING
+                && decisions.nextBoolean()
+                && isStuck(report)));
+  }
+
+  /** Each further decision would end the transfers of the last one. */
+  private boolean isStuck(GroupReport report) {
+    long waited = script.fabric.scheduler().now() - decidedAt.getOrDefault(report.group(), 0L);
+    return report.fetching().isEmpty() && waited > PATIENCE_LEASES * script.swarm.leaseNanos;
   }
 
   private void decide(Host host, GroupReport report) {
-    var members = List.copyOf(report.membership().members());
-    int named = members.get(decisions.nextInt(members.size())).nodeId();
+    int group = report.group();
+    if (divergences.isOpen(group)) {
+      inspect(host, report);
+    } else if (divergences.isCorrected(group)) {
+      anyOf(divergences.holders(group, false))
+          .ifPresent(right -> name(host, group, right.nodeId(), status -> {}));
+    } else {
+      var members = List.copyOf(report.membership().members());
+      name(host, group, anyOf(members).orElseThrow().nodeId(), status -> {});
+    }
+  }
+
+  /** Decides with one call at a time, so that the last decision is known. */
+  private void inspect(Host host, GroupReport report) {
+    int group = report.group();
+    if (calls.containsKey(group) && calls.get(group).isAlive()) {
+      return;
+    }
+    SimProcess process = host.process();
+    calls.put(group, process);
+    var unused =
+        process
+            .api()
+            .control()
+            .dispute(group)
+            .handle(
+                (dispute, failure) ->
+                    failure == null && dispute.filter(divergences::isShownBy).isPresent())
+            .thenAccept(isShown -> process.after(0, () -> choose(process, report, isShown)));
+  }
+
+  private void choose(SimProcess process, GroupReport report, boolean isShown) {
+    Host host = process.host();
+    int group = report.group();
+    Optional<Host> right = anyOf(divergences.holders(group, false));
+    Optional<Host> wrong = anyOf(divergences.holders(group, true));
+
+    if (right.isEmpty()) {
+      int member = anyOf(List.copyOf(report.membership().members())).orElseThrow().nodeId();
+      name(host, group, member, status -> calls.remove(group));
+    } else if (isShown
+        && wrong.isPresent()
+        && script.swarm.has(Feature.WRONG_DECISIONS)
+        && mistaken.add(group)) {
+      int rightNode = right.get().nodeId();
+      long pause = decisions.nextBoolean() ? 0 : decisions.nextLong(script.swarm.leaseNanos / 4);
+      name(
+          host,
+          group,
+          wrong.get().nodeId(),
+          status -> {
+            script
+                .fabric
+                .figures()
+                .add(Feature.WRONG_DECISIONS.figure(), status == Status.OK ? 1 : 0);
+            process.after(pause, () -> nameRight(host, group, rightNode, true));
+          });
+    } else {
+      nameRight(host, group, right.get().nodeId(), isShown && !mistaken.contains(group));
+    }
+  }
+
+  /**
+   * Names the node with the right state.
+   *
+   * @param isFinal whether no replica may answer from a wrong state after a success
+   */
+  private void nameRight(Host host, int group, int node, boolean isFinal) {
+    name(
+        host,
+        group,
+        node,
+        status -> {
+          calls.remove(group);
+          if (status == Status.OK && isFinal) {
+            divergences.correct(group);
+          }
+        });
+  }
+
+  private <T> Optional<T> anyOf(List<T> all) {
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(decisions.nextInt(all.size())));
+  }
+
+  private void name(Host host, int group, int named, Consumer<Status> then) {
+    if (!host.isOpen() || !Script.node(host).groups().contains(group)) {
+      then.accept(Status.STOPPED);
+      return;
+    }
     var unused =
         Script.node(host)
             .control()
-            .resolveDispute(report.group(), named)
-            .thenAccept(
-                result -> {
-                  script.fabric.figures().count("decision: " + result.status());
+            .resolveDispute(group, named)
+            .whenComplete(
+                (result, failure) -> {
+                  Status status = failure == null ? result.status() : Status.UNAVAILABLE;
+                  script.fabric.figures().count("decision: " + status);
                   script
                       .fabric
                       .trace()
-                      .event(host.id(), "[%d] names node %d: %s", report.group(), named, result);
+                      .event(
+                          host.id(),
+                          "[%d] names node %d: %s",
+                          group,
+                          named,
+                          failure == null ? result : failure);
+                  if (status == Status.OK) {
+                    decidedAt.put(group, script.fabric.scheduler().now());
+                  }
+                  then.accept(status);
                 });
   }
 }

@@ -9,7 +9,9 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.testkit.sim.checks.Build;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.Divergences;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachine;
 import io.github.skywalker.testkit.sim.checks.TransferMachine;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A {@link ReleasedMachine} compares each proposal with the chosen values, and throws.
  *   <li>A {@link TransferMachine} has the feed, the messages and the timer.
  *   <li>A {@link SegmentMachine} stores the numbers of the bookings in immutable files.
+ *   <li>A {@link Divergences.Mark} tells whether a faulty build has made the state wrong.
  *   <li>A {@link MachineDisk} decides which stored state outlasts a crash.
  * </ul>
  */
@@ -44,14 +48,18 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   private static final String SEGMENTS = "segments";
 
   /** The part that needs the chosen values, and the source of these. */
-  public record Observed(ReleasedMachine machine, Supplier<ReferenceExecution> reference) {}
+  public record Observed(
+      ReleasedMachine machine, Supplier<ReferenceExecution> reference, Build build) {}
 
   private final SimProcess process;
   private final Disk disk;
   private final Fabric fabric;
   private final int version;
   private final TransferMachine transfers;
-  private final Supplier<Optional<StateDigest>> digest;
+  private final Divergences.Mark mark;
+
+  /** Returns the part of the digest that depends on the host; empty if the run has no digests. */
+  private final Supplier<Optional<Byte>> digestError;
 
   /** Null after a restore of the cluster, whose log is not observed. */
   private final @Nullable Observed observed;
@@ -85,7 +93,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       TransferMachine transfers,
       @Nullable Observed observed,
       @Nullable MachineDisk stored,
-      Supplier<Optional<StateDigest>> digest,
+      Divergences.Mark mark,
+      Supplier<Optional<Byte>> digestError,
       Supplier<Path> newDirectory) {
     this.process = process;
     this.disk = process.host().disk();
@@ -94,7 +103,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     this.transfers = transfers;
     this.observed = observed;
     this.stored = stored;
-    this.digest = digest;
+    this.mark = mark;
+    this.digestError = digestError;
     boolean hasFiles = process.host().swarm().has(Feature.IMMUTABLE_FILES);
     this.newSegments =
         () -> hasFiles ? new SegmentMachine(disk, newDirectory.get(), fabric.figures()) : null;
@@ -104,6 +114,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   private void continueAfter(long instance) {
     transfers.continueAfter(instance);
+    mark.rewind(instance);
     if (observed != null) {
       observed.machine.state.clear();
       if (instance > 0) {
@@ -165,7 +176,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public Optional<StateDigest> stateDigest() {
-    return digest.get();
+    byte state = (byte) (mark.isWrong() ? 1 : 0);
+    return digestError.get().map(error -> () -> new byte[] {state, error});
   }
 
   @Override
@@ -188,7 +200,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     if (observed != null) {
       observed.machine.checkUsable("query");
     }
-    return transfers.query(question);
+    return mark.answer(question).orElseGet(() -> transfers.query(question));
   }
 
   /** Answers the queries after each second instance on the lane of queries. Rule R7. */
@@ -236,6 +248,10 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     }
     if (observed != null && execution.sender().isEmpty() && execution.reply().isEmpty()) {
       var unused = observed.machine.execute(execution);
+      var command = Objects.requireNonNull(observed.reference.get().find(execution.value()));
+      if (command.triggers == observed.build && observed.build.bug() == Build.Bug.DIVERGES) {
+        mark.diverge(execution.instance());
+      }
       ChosenLog log = observed.reference.get().group().chosen();
       if (!observed.reference.get().members().contains(process.nodeId())
           && log.version() < execution.instance()) {
@@ -261,8 +277,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     Snapshot files = captureSegments();
     List<Snapshot> parts =
         observed == null
-            ? List.of(transfers.capture())
-            : List.of(transfers.capture(), observed.machine.capture());
+            ? List.of(transfers.capture(), mark.capture())
+            : List.of(transfers.capture(), mark.capture(), observed.machine.capture());
     return new Snapshot() {
       @Override
       public void writeTo(Path directory) throws IOException {
@@ -303,6 +319,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   @Override
   public void restore(long instance, Path directory) throws IOException {
     transfers.restore(instance, directory);
+    mark.restore(directory);
     if (observed != null) {
       observed.machine.restore(instance, directory);
     }

@@ -54,6 +54,9 @@ public final class ReleaseOperator {
   private final Map<SimProcess, Integer> lateRefusals = new HashMap<>();
   private int newest;
 
+  /** Until then, an orchestrator starts and stops the processes. */
+  private boolean mayRestart;
+
   public ReleaseOperator(Script script, Agenda agenda, Crashes crashes, ReleasedMachines releases) {
     this.script = script;
     this.swarm = script.swarm;
@@ -76,8 +79,19 @@ public final class ReleaseOperator {
         .toList();
   }
 
-  public void begin() {
+  /** Returns the version of the next build, which is higher if the run has versions. */
+  public int release() {
+    return swarm.has(Feature.VERSIONS) ? ++newest : newest;
+  }
+
+  /** Begins to skip commands. */
+  public void beginRepairs() {
     agenda.recur("repair", swarm.leaseNanos / 2, this::repair);
+  }
+
+  /** Begins to restart nodes with other releases, also for repairs. */
+  public void beginDeployments() {
+    mayRestart = true;
     if (!swarm.has(Feature.VERSIONS)) {
       return;
     }
@@ -141,6 +155,9 @@ public final class ReleaseOperator {
 
   /** Restarts a host with a release. A host that is down or paused gets it at its next start. */
   void deploy(SplittableRandom random, Host host, int version) {
+    if (!mayRestart) {
+      return;
+    }
     script.fabric.trace().event(host.id(), "gets version %d", version);
     releases.install(host, version);
     crashes.restart(random, host);
@@ -217,6 +234,9 @@ public final class ReleaseOperator {
     String halt = releases.haltReason(host, id);
     ReleasedMachine machine = releases.machine(host, id);
     Command command = machine == null ? null : machine.thrownAt();
+    if (command != null && command.triggers != null) {
+      return; // Another build executes the command.
+    }
     if (halt != null) {
       if (halt.contains("Delete the files of the machines")) {
         releases.deleteFiles(host, id);

@@ -75,7 +75,7 @@ public final class SpecialRequests {
   /**
    * Begins the proposals.
    *
-   * @param maySkip whether the format of the cluster allows skips
+   * @param maySkip whether a bad command may be proposed now
    */
   public void begin(BooleanSupplier maySkip) {
     if (swarm.has(Feature.SESSIONS)) {

@@ -3,6 +3,8 @@ package io.github.skywalker.testkit.sim.scenarios;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.testkit.sim.checks.Build;
+import io.github.skywalker.testkit.sim.checks.Divergences;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
@@ -30,27 +32,32 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The run of a managed cluster in which the seed chooses each {@link Feature} independently. It
- * finds the errors that need two features in one instance, checkpoint or start.
+ * The run of a managed cluster in which the seed chooses each {@link Feature} and each kind of
+ * fault independently. It finds the errors that need two features in one instance, checkpoint or
+ * start.
  *
  * <ol>
  *   <li>The cluster is founded, and gets groups with a {@link MixedMachine}.
- *   <li>The loads and operators of the chosen features run, while nodes are closed in order and
- *       other faults occur.
+ *   <li>The loads of the chosen features begin, and an orchestrator plays the chosen {@link
+ *       Deployments}.
+ *   <li>The loads continue on all hosts, while the operator acts and the chosen faults occur.
  *   <li>The faults end. The operator finalizes the format, skips commands and completes the
  *       rollout. The cluster must converge, deliver everything, and become silent.
- *   <li>A backup replaces the cluster.
+ *   <li>A backup replaces the cluster, and all its instances are deleted.
  * </ol>
  *
  * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun} and {@link ReleasesRun} together.
- * A bad command throws on all replicas, because a skip recalls no event and no message. {@link
- * Pairs} counts the combinations that have happened.
+ * A command that is skipped throws on all replicas, because a skip recalls no event and no message.
+ * {@link Pairs} counts the combinations that have happened.
  *
- * <p>The cluster has four or five nodes, and each feature has a probability of one half. The run
+ * <p>The cluster has four to six hosts. Each step of the orchestrator has only the faults of
+ * messages, slow machines, and {@link RolloutFaults}, so that it must keep each majority. The run
  * has no static groups, no deletion or recovery of groups, no silent damage of disks, and no jumps
  * of the time of day.
  */
@@ -77,6 +84,8 @@ final class MixedRun {
   private final SpecialRequests requests;
   private final FeedsRun feeds;
   private final OlderFormat format;
+  private final Divergences divergences;
+  private final Deployments deployments;
   private final Convergence convergence;
   private final Pairs pairs;
   private final Map<Place, MachineDisk> stored = new HashMap<>();
@@ -85,32 +94,40 @@ final class MixedRun {
   /** The number of directories that machines have used for immutable files. */
   private int directories;
 
-  private boolean isRestored;
+  /** Whether the oracle no longer observes the logs, because the cluster is being replaced. */
+  private boolean isReplaced;
 
-  MixedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
-    this.script = script;
+  MixedRun(Stage stage) {
+    this.script = stage.script();
     this.swarm = script.swarm;
     this.fabric = script.fabric;
-    this.agenda = agenda;
-    this.oracle = oracle;
-    this.faults = faults;
+    this.agenda = stage.agenda();
+    this.oracle = stage.oracle();
+    this.faults = stage.faults();
     this.managed = new ManagedHosts(script);
     this.releases = new ReleasedMachines(script, oracle);
     this.clients = new RoutedClients(script, agenda, null, this::proposed);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
-    this.disputes = new DisputeOperator(script, agenda);
+    this.divergences = new Divergences(script);
+    this.disputes = new DisputeOperator(script, agenda, divergences);
     this.requests = new SpecialRequests(script, agenda, clients, operator, releases);
     this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
     this.format = new OlderFormat(script, operator);
+    this.deployments =
+        new Deployments(stage, managed, releases, releaseOperator, clients, divergences, format);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
     this.pairs = new Pairs(fabric.figures());
     this.storedStates = agenda.draws().of("stored states");
   }
 
   private void proposed(int group, Sender sender, int requiredVersion, boolean throwsEverywhere) {
-    var unused =
-        releases.reference(group).propose(sender, requiredVersion, process -> throwsEverywhere);
+    Build faulty = deployments.triggered();
+    Predicate<SimProcess> throwsIn =
+        faulty != null && faulty.bug() == Build.Bug.THROWS
+            ? process -> deployments.build(process.host()) == faulty
+            : process -> throwsEverywhere;
+    releases.reference(group).propose(sender, requiredVersion, throwsIn).triggers = faulty;
   }
 
   /** Completes the options of a process, whose groups get some limits. */
@@ -133,7 +150,9 @@ final class MixedRun {
             stored.remove(new Place(host.storage(), group));
           }
         };
-    return node.witness(managed.isWitness(host)).managed(managed.options(host, type)).build();
+    return node.witness(managed.isWitness(host))
+        .managed(deployments.configure(managed.builder(host, type)).build())
+        .build();
   }
 
   private MixedMachine machine(SimProcess process, int group) {
@@ -146,10 +165,12 @@ final class MixedRun {
       disk.reopen();
     }
     MixedMachine.Observed observed =
-        isRestored
+        isReplaced
             ? null
             : new MixedMachine.Observed(
-                releases.create(process, group, false), () -> releases.reference(group));
+                releases.create(process, group, false),
+                () -> releases.reference(group),
+                deployments.build(host));
     return new MixedMachine(
         process,
         fabric,
@@ -157,7 +178,8 @@ final class MixedRun {
         feeds.machine(host, group),
         observed,
         disk,
-        () -> disputes.digest(host),
+        divergences.mark(host, group),
+        () -> disputes.digestError(host),
         () -> SEGMENTS.resolve(Integer.toString(++directories)));
   }
 
@@ -168,14 +190,22 @@ final class MixedRun {
     boolean hasBackup = swarm.has(Feature.BACKUPS);
     boolean backsUpFirst = hasBackup && format.isInUse() && script.random.nextBoolean();
     try (SimulatedBackup early = backsUpFirst ? feeds.backUp() : null) {
+      beginLoads();
+      deployments.play();
       playFaults();
-      if (recover() && hasBackup) {
+      boolean hasRecovered = !script.hasFailed() && recover();
+      if (hasRecovered && hasBackup) {
         try (SimulatedBackup late = early == null ? feeds.backUp() : null) {
           feeds.restore(
               feeds.anyName(),
               early != null ? early : Objects.requireNonNull(late),
-              () -> isRestored = true);
+              () -> isReplaced = true);
         }
+      }
+      if (hasRecovered && swarm.has(Feature.DELETED_DEPLOYMENTS)) {
+        oracle.ignoreAllGroups();
+        isReplaced = true;
+        deployments.deleteAll();
       }
     }
     oracle.groups().forEach(convergence::checkWitnesses);
@@ -190,7 +220,11 @@ final class MixedRun {
     if (isOlder) {
       managed.fullHosts().forEach(format::createDirectory);
     }
-    (isOlder ? managed.fullHosts() : script.hosts).forEach(Host::start);
+    deployments.firstHosts().forEach(Host::start);
+    script.hosts.stream().filter(host -> managed.isWitness(host) && !isOlder).forEach(Host::start);
+    fabric
+        .figures()
+        .add(Feature.EPHEMERAL_NODES.figure(), swarm.has(Feature.EPHEMERAL_NODES) ? 1 : 0);
     managed.watch();
     operator.nameGroups();
     if (!convergence.await(0)) {
@@ -213,7 +247,19 @@ final class MixedRun {
     }
   }
 
+  private void beginLoads() {
+    releaseOperator.beginRepairs();
+    feeds.begin();
+    clients.begin(operator);
+    BooleanSupplier mayHaveBugs = () -> format.isOver() && !deployments.needsCalm();
+    requests.begin(mayHaveBugs);
+    disputes.begin(mayHaveBugs);
+  }
+
   private void playFaults() {
+    if (script.hasFailed()) {
+      return;
+    }
     script.hosts.forEach(Host::start);
     if (format.needsFinalization()) {
       agenda.recur(
@@ -222,11 +268,7 @@ final class MixedRun {
           random -> format.tryToFinalize(script.hosts.get(random.nextInt(script.hosts.size()))));
     }
     operator.beginForFeatures();
-    releaseOperator.begin();
-    feeds.begin();
-    clients.begin(operator);
-    requests.begin(format::isOver);
-    disputes.begin(format::isOver);
+    releaseOperator.beginDeployments();
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();

@@ -1,56 +1,147 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.testkit.sim.checks.Build;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops instances as Kubernetes does. It knows only their readiness, SIGTERM and a grace
- * period, and calls no operation of the cluster.
+ * Starts and stops the instances of one deployment as Kubernetes does. It knows only their
+ * readiness, SIGTERM and a grace period, and calls no operation of the cluster.
  */
 @NullMarked
 final class Orchestrator {
-  /** The name that stands for all running instances, ready or not. */
-  static final Address NAME = new Address("instances", 7000);
 
+  /** The time from the begin of a close to the kill. */
   private static final long GRACE_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final int READY_LEASES = 60;
+
+  /** The longest time between SIGTERM and the close, with {@link Feature#LATE_CLOSES}. */
+  private static final int MAX_DELAY_LEASES = 12;
+
+  /** The longest time for which the name lists an address whose instance has ended. */
+  private static final int MAX_STALE_LEASES = 8;
+
+  /** The time after which the rollout of a faulty build counts as stuck. */
+  private static final int PROGRESS_LEASES = 12;
+
+  /** The application in the instances, and its checks. */
+  interface Application {
+    /** Called before a host starts with another build. */
+    void install(Host host, Build build);
+
+    /** Deletes the disk of a host that is down. */
+    void wipe(Host host);
+
+    /** Runs between two looks at the instances. */
+    void meanwhile();
+  }
 
   private final Script script;
-  private final ManagedScript cluster;
+  private final ManagedScript steps;
+  private final Address name;
+  private final List<Host> listed;
+  private final List<Host> hosts;
+  private final Application application;
   private final boolean isEphemeral;
 
-  /** Runs between two looks at the instances. */
-  private final Runnable meanwhile;
-
-  /** The instances that should run, the oldest first. One that is down has crashed. */
+  /** The instances that should run, the oldest first. */
   private final List<Host> instances = new ArrayList<>();
 
-  Orchestrator(Script script, ManagedScript cluster, boolean isEphemeral, Runnable meanwhile) {
+  private final List<Host> terminating = new ArrayList<>();
+  private final Map<Host, Build> builds = new HashMap<>();
+
+  /** The time until which the name lists the address of each instance that has ended. */
+  private final Map<Address, Long> listedUntil = new LinkedHashMap<>();
+
+  private Build wanted;
+
+  /**
+   * Creates a deployment without instances.
+   *
+   * @param name the name that stands for all running instances, ready or not
+   * @param listed the hosts under that name
+   * @param hosts those of them that get instances, in the order of preference
+   */
+  Orchestrator(
+      Script script,
+      Address name,
+      List<Host> listed,
+      List<Host> hosts,
+      Build first,
+      Application application) {
     this.script = script;
-    this.cluster = cluster;
-    this.isEphemeral = isEphemeral;
-    this.meanwhile = meanwhile;
-    script.fabric.publish(
-        NAME, () -> cluster.running().stream().map(host -> Address.of(host.member())).toList());
+    this.steps = new ManagedScript(script);
+    this.name = name;
+    this.listed = listed;
+    this.hosts = new ArrayList<>(hosts);
+    this.wanted = first;
+    this.application = application;
+    this.isEphemeral = script.swarm.has(Feature.EPHEMERAL_NODES);
+    script.fabric.publish(name, this::addresses);
+  }
+
+  private List<Address> addresses() {
+    listedUntil.values().removeIf(until -> until <= script.fabric.scheduler().now());
+    return Stream.concat(
+            listed.stream().filter(Host::isUp).map(host -> Address.of(host.member())),
+            listedUntil.keySet().stream())
+        .distinct()
+        .toList();
   }
 
   List<Host> instances() {
     return List.copyOf(instances);
   }
 
+  /** Returns the instances that have got SIGTERM, and still run. */
   List<Host> terminating() {
-    return cluster.runningExcept(instances);
+    return List.copyOf(terminating);
+  }
+
+  /** Returns the build of the newest rollout. */
+  Build wanted() {
+    return wanted;
+  }
+
+  /** Returns the build of the present or last instance on a host. */
+  Build build(Host host) {
+    return builds.getOrDefault(host, wanted);
   }
 
   static boolean isReady(Host host) {
     return host.isOpen() && Script.node(host).health().isReady();
+  }
+
+  /** Takes the running processes as the instances, and a build as that of all hosts. */
+  void adopt(Build build) {
+    wanted = build;
+    instances.clear();
+    hosts.stream().filter(Host::isUp).forEach(instances::add);
+    for (Host host : listed) {
+      builds.put(host, build);
+      application.install(host, build);
+    }
+  }
+
+  /** Gives the next instance the address of a host, if that is free. */
+  void prefer(Host host) {
+    hosts.remove(host);
+    hosts.add(0, host);
   }
 
   /** Starts or stops all instances of the difference at once. */
@@ -60,79 +151,128 @@ final class Orchestrator {
       add();
     }
     while (instances.size() > count) {
-      Host host = cluster.anyOf(instances);
-      instances.remove(host);
-      terminate(host);
+      terminate(steps.anyOf(instances));
     }
     awaitTerminations();
     awaitReady();
   }
 
-  /** Restarts each instance at its address, with its disk or with an empty one. */
-  void restartAll(boolean wipes) {
-    note(wipes ? "wipes all instances" : "restarts all instances");
-    for (Host host : instances()) {
-      instances.remove(host);
-      terminate(host);
-      awaitTerminations();
-      if (wipes) {
-        host.renewDisk();
-      }
-      instances.add(host);
-      host.start();
-      awaitReady();
-    }
-  }
-
   /**
-   * Replaces each instance by one with a new address and an empty disk. As in a Deployment, the
-   * next one starts while the former one still terminates.
+   * Replaces instances with other builds one by one, the unready ones first. It leaves the last
+   * ones terminating, and stops if a faulty build does not become ready.
+   *
+   * @param most the largest number of instances that it replaces
+   * @return whether the instances with the build are ready
    */
-  void replaceAll(boolean surges) {
-    note(surges ? "replaces all instances, with a surge" : "replaces all instances");
-    for (Host old : instances()) {
-      if (surges) {
-        add();
-        awaitReady();
-      }
-      instances.remove(old);
-      terminate(old);
-      if (!surges) {
-        add();
-        awaitReady();
+  boolean rollOut(Build build, int most) {
+    note("rolls out " + build);
+    wanted = build;
+    for (int left = most; left > 0; left--) {
+      Optional<Host> old =
+          instances.stream()
+              .filter(host -> build(host) != build)
+              .min(Comparator.comparing(Orchestrator::isReady));
+      if (old.isPresent() && !replace(old.get())) {
+        note("is stuck");
+        return false;
       }
     }
+    return true;
+  }
+
+  /** Replaces an instance by one of the newest build, and returns whether that is ready. */
+  boolean replace(Host old) {
+    if (!isEphemeral) {
+      return restart(old, false);
+    }
+    if (!script.swarm.has(Feature.SURGES)) {
+      terminate(old);
+      add();
+      return awaitProgress();
+    }
+    add();
+    if (!awaitProgress()) {
+      return false;
+    }
+    script.fabric.figures().count(Feature.SURGES.figure());
+    terminate(old);
+    return true;
+  }
+
+  /** Restarts an instance at its address, with its disk or with an empty one. */
+  boolean restart(Host host, boolean wipes) {
+    terminate(host);
     awaitTerminations();
+    if (wipes) {
+      application.wipe(host);
+    }
+    start(host);
+    return awaitProgress();
   }
 
-  private void add() {
-    await("a free host", () -> !freeHosts().isEmpty());
-    Host host = freeHosts().get(0);
-    instances.add(host);
-    startAnew(host);
-  }
-
-  private List<Host> freeHosts() {
-    return script.hosts.stream().filter(host -> !host.isUp() && !instances.contains(host)).toList();
-  }
-
-  private void startAnew(Host host) {
-    if (isEphemeral) {
-      host.renewDisk();
+  /** Starts a further instance. An address is free if no deployment uses it. */
+  void add() {
+    Supplier<Optional<Host>> free =
+        () ->
+            hosts.stream()
+                .filter(host -> script.fabric.at(host.id()) == null && !instances.contains(host))
+                .filter(host -> !terminating.contains(host))
+                .findFirst();
+    await("a free address", () -> free.get().isPresent());
+    Host host = free.get().orElseThrow();
+    if (isEphemeral && !script.swarm.has(Feature.NEIGHBOURS)) {
       host.changeAddress();
     }
+    start(host);
+  }
+
+  private void start(Host host) {
+    builds.put(host, wanted);
+    application.install(host, wanted);
+    instances.add(host);
     host.start();
   }
 
-  private void terminate(Host host) {
+  /** Sends SIGTERM to an instance. */
+  void terminate(Host host) {
+    long lease = script.swarm.leaseNanos;
+    boolean isLate = script.swarm.has(Feature.LATE_CLOSES);
+    script.fabric.figures().add(Feature.LATE_CLOSES.figure(), isLate ? 1 : 0);
+    terminate(host, isLate ? script.random.nextLong(lease, MAX_DELAY_LEASES * lease) : 0);
+  }
+
+  /** Sends SIGTERM to an instance, which begins to close after a delay. */
+  void terminate(Host host, long delayNanos) {
+    script.fabric.trace().event(host.id(), "gets SIGTERM");
+    instances.remove(host);
+    terminating.add(host);
+    script.fabric.scheduler().after(delayNanos, () -> close(host));
+  }
+
+  private void close(Host host) {
+    var scheduler = script.fabric.scheduler();
     SimProcess process = host.process();
     if (process == null) {
+      ended(host);
       return;
     }
-    script.fabric.trace().event(host.id(), "gets SIGTERM");
-    var scheduler = script.fabric.scheduler();
+    if (host.isPaused()) {
+      scheduler.after(script.swarm.retryNanos, () -> close(host));
+      return;
+    }
+    script.fabric.trace().event(host.id(), "begins to close");
     var unused =
-        process.closing().close().thenRun(() -> scheduler.after(0, () -> host.closed(process)));
+        process
+            .closing()
+            .close()
+            .thenRun(
+                () ->
+                    scheduler.after(
+                        0,
+                        () -> {
+                          host.closed(process);
+                          ended(host);
+                        }));
     scheduler.after(
         GRACE_NANOS,
         () -> {
@@ -145,31 +285,55 @@ final class Orchestrator {
         });
   }
 
-  private void awaitTerminations() {
-    await("the end of the instances", () -> terminating().isEmpty());
+  private void ended(Host host) {
+    terminating.remove(host);
+    if (isEphemeral) {
+      application.wipe(host);
+    }
+    if (script.swarm.has(Feature.NEIGHBOURS)) {
+      long lease = script.swarm.leaseNanos;
+      listedUntil.put(
+          Address.of(host.member()),
+          script.fabric.scheduler().now() + script.random.nextLong(MAX_STALE_LEASES * lease));
+    }
   }
 
-  /** Also restarts the instances that have crashed. */
+  void awaitTerminations() {
+    await("the end of the instances", terminating::isEmpty);
+  }
+
   void awaitReady() {
+    await("ready instances", () -> instances.stream().allMatch(Orchestrator::isReady));
+  }
+
+  private boolean awaitProgress() {
+    BooleanSupplier areReady =
+        () -> instances.stream().allMatch(host -> build(host) != wanted || isReady(host));
+    long deadline =
+        wanted.bug() == Build.Bug.NONE
+            ? Long.MAX_VALUE
+            : script.fabric.scheduler().now() + PROGRESS_LEASES * script.swarm.leaseNanos;
     await(
-        "ready instances",
-        () -> {
-          instances.stream().filter(host -> !host.isUp()).forEach(this::startAnew);
-          return instances.stream().allMatch(Orchestrator::isReady);
-        });
+        "ready instances of " + wanted,
+        () -> areReady.getAsBoolean() || script.fabric.scheduler().now() > deadline);
+    return areReady.getAsBoolean();
   }
 
   private void await(String goal, BooleanSupplier condition) {
-    cluster.await(
-        READY_LEASES,
-        goal,
+    await(() -> condition.getAsBoolean() ? null : goal + " at " + name);
+  }
+
+  /** Waits for a goal as {@link Script#await} does, and ends the script if the run fails. */
+  void await(Supplier<@Nullable String> goal) {
+    script.await(
         () -> {
-          meanwhile.run();
-          return condition.getAsBoolean();
+          application.meanwhile();
+          return goal.get();
         });
+    steps.endIfFailed();
   }
 
   private void note(String step) {
-    script.fabric.trace().event(0, "%s", step);
+    script.fabric.trace().event(0, "%s %s", name, step);
   }
 }

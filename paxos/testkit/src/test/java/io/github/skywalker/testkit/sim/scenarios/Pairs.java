@@ -1,33 +1,45 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pairs of a feature and a feature or fault that the seeds of {@link Scenario#MIXED} reach. A
- * run reaches a pair if the figures of both parts show that they have really happened in it. With
+ * The pairs of features, actions and faults that the seeds of {@link Scenario#MIXED} reach. A run
+ * reaches a pair if the figures of both parts show that they have really happened in it. With
  * {@link Feature#OLDER_FORMAT}, the other part must have happened before the upgrade.
  *
- * <p>{@code SimulationTest} prints the number of seeds for each pair, and the impossible pairs with
- * their reasons. From 1,000 seeds on, a missing pair fails that test.
+ * <p>{@code SimulationTest} prints the number of seeds for each pair, the missing pairs, and the
+ * impossible ones with their reasons. {@code AllPairsTest} requires that none is missing.
  */
 @NullMarked
 public final class Pairs {
 
   private static final String PREFIX = "pair: ";
 
-  /** A feature or a fault, and the figure that counts it. */
-  private record Part(String name, String figure) {
+  /** A {@link Feature} or a {@link Fault}, and the figure that counts it. */
+  private record Part(Enum<?> kind, String name, String figure) {
     Part(Feature feature) {
-      this(nameOf(feature), feature.figure());
+      this(feature, nameOf(feature), feature.figure());
+    }
+
+    Feature.Nodes nodes() {
+      return kind instanceof Feature feature ? feature.nodes() : Feature.Nodes.ANY;
+    }
+
+    boolean isDrawnIn(Swarm swarm) {
+      return kind instanceof Feature feature ? swarm.has(feature) : swarm.has((Fault) kind);
     }
   }
 
@@ -36,38 +48,50 @@ public final class Pairs {
 
   private static final List<Part> FAULTS =
       List.of(
-          new Part("orderly closes", "stops in good order that ended"),
-          new Part("kills", "kills"),
-          new Part("power cuts", "power cuts"),
-          new Part("blackouts", "blackouts"),
-          new Part("pauses", "pauses"),
-          new Part("slow machines", "machines that took their time"),
-          new Part("retirements", "retire: OK"),
-          new Part("isolated nodes", "cuts that wander"),
-          new Part("partitions", "partitions"),
-          new Part("resets", "resets"),
-          new Part("lost messages", "messages lost"),
-          new Part("repeated messages", "messages repeated"),
-          new Part("reordered messages", "messages out of order"),
-          new Part("disk errors", "disk errors on write"),
-          new Part("writes without space", "full disks"),
-          new Part("lost disks", "emptied disks"));
+          new Part(Fault.RESTARTS, "orderly closes", "stops in good order that ended"),
+          new Part(Fault.KILLS, "kills", "kills"),
+          new Part(Fault.POWER_CUTS, "power cuts", "power cuts"),
+          new Part(Fault.BLACKOUTS, "blackouts", "blackouts"),
+          new Part(Fault.PAUSES, "pauses", "pauses"),
+          new Part(Fault.SUSPENSIONS, "suspensions", "suspensions"),
+          new Part(Fault.SLOW_MACHINES, "slow machines", "machines that took their time"),
+          new Part(Fault.RETIREMENTS, "retirements", "retire: OK"),
+          new Part(Fault.WANDERING_CUTS, "isolated nodes", "cuts that wander"),
+          new Part(Fault.PARTITIONS, "partitions", "partitions"),
+          new Part(Fault.PARTED_PAIRS, "cut links", "pairs parted"),
+          new Part(Fault.STALLS, "stalled links", "messages held back"),
+          new Part(Fault.RESETS, "resets", "resets"),
+          new Part(Fault.FULL_QUEUES, "full queues", "messages dropped by full queues"),
+          new Part(Fault.LOSS, "lost messages", "messages lost"),
+          new Part(Fault.REPETITION, "repeated messages", "messages repeated"),
+          new Part(Fault.LATE_REPETITION, "late messages", "messages repeated late"),
+          new Part(Fault.REORDERING, "reordered messages", "messages out of order"),
+          new Part(Fault.CORRUPTION, "corrupted messages", "messages corrupted"),
+          new Part(Fault.DISK_ERRORS, "disk errors", "disk errors on write"),
+          new Part(Fault.FULL_DISKS, "writes without space", "full disks"),
+          new Part(Fault.SLOW_DISKS, "disks that hang", "disks that hang"),
+          new Part(Fault.LOST_DISKS, "lost disks", "emptied disks"));
+
+  private static final List<Part> PARTS =
+      Stream.concat(FEATURES.stream(), FAULTS.stream()).toList();
+
+  private static final String NO_WAITS = "before format 4, a replica halts when its machine throws";
+  private static final String NO_DECISIONS = "a decision needs format 4";
 
   /** The features that cannot happen in the older format, with the reasons. */
   private static final Map<Feature, String> NEED_NEWEST_FORMAT =
-      Map.of(
-          Feature.MESSAGES,
-          "messages wait for format 4",
-          Feature.VERSIONS,
-          "versions rise only in format 4",
-          Feature.SKIPS,
-          "before format 4, a replica halts when its machine throws",
-          Feature.DISPUTES,
-          "a decision needs format 4",
-          Feature.WITNESSES,
-          "a witness joins only a cluster in format 4",
-          Feature.FULL_DISKS,
-          "batches have the mark of a full disk only in format 4");
+      Map.ofEntries(
+          Map.entry(Feature.MESSAGES, "messages wait for format 4"),
+          Map.entry(Feature.VERSIONS, "versions rise only in format 4"),
+          Map.entry(Feature.SKIPS, NO_WAITS),
+          Map.entry(Feature.THROWING_RELEASES, NO_WAITS),
+          Map.entry(Feature.UNDOING, "only faulty releases are undone, and they need format 4"),
+          Map.entry(Feature.DISPUTES, NO_DECISIONS),
+          Map.entry(Feature.DIVERGING_RELEASES, NO_DECISIONS),
+          Map.entry(Feature.WRONG_DECISIONS, NO_DECISIONS),
+          Map.entry(Feature.ABSENT_REPLICAS, NO_DECISIONS),
+          Map.entry(Feature.WITNESSES, "a witness joins only a cluster in format 4"),
+          Map.entry(Feature.FULL_DISKS, "batches have the mark of a full disk only in format 4"));
 
   private record Pair(Part first, Part second) {
     @Override
@@ -81,12 +105,15 @@ public final class Pairs {
 
     /** Returns why no run can reach the pair; null if one can. */
     @Nullable String obstacle() {
-      return hasOlderFormat()
-          ? NEED_NEWEST_FORMAT.entrySet().stream()
-              .filter(each -> first.equals(new Part(each.getKey())))
-              .map(Map.Entry::getValue)
-              .findAny()
-              .orElse(null)
+      if (EnumSet.of(first.nodes(), second.nodes())
+          .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))) {
+        return hasOlderFormat()
+            ? "an ephemeral node moves its replicas away only in format 6"
+            : "an ephemeral node never keeps its name without its disk";
+      }
+      Part other = first.equals(OLDER_FORMAT) ? second : first;
+      return hasOlderFormat() && other.kind instanceof Feature feature
+          ? NEED_NEWEST_FORMAT.get(feature)
           : null;
     }
   }
@@ -104,13 +131,12 @@ public final class Pairs {
     return feature.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  private static Stream<Part> partnersOf(Part feature) {
-    return Stream.concat(FEATURES.stream().skip(FEATURES.indexOf(feature) + 1L), FAULTS.stream());
+  private static Stream<Part> partnersOf(Part part) {
+    return PARTS.stream().skip(PARTS.indexOf(part) + 1L);
   }
 
   private static Stream<Pair> all() {
-    return FEATURES.stream()
-        .flatMap(feature -> partnersOf(feature).map(partner -> new Pair(feature, partner)));
+    return PARTS.stream().flatMap(part -> partnersOf(part).map(partner -> new Pair(part, partner)));
   }
 
   private void note(List<Part> parts, Set<Part> into) {
@@ -154,26 +180,40 @@ public final class Pairs {
         .toList();
   }
 
-  /** Formats the number of seeds for each pair, with a column for each feature. */
+  /**
+   * Returns a function that counts the missing pairs of which a seed has drawn both parts. The run
+   * of that seed may reach them.
+   */
+  public static ToLongFunction<Swarm> chances(Figures ofAllSeeds) {
+    List<Pair> missing =
+        all().filter(pair -> pair.obstacle() == null && ofAllSeeds.of(PREFIX + pair) == 0).toList();
+    return swarm ->
+        missing.stream()
+            .filter(pair -> pair.first.isDrawnIn(swarm) && pair.second.isDrawnIn(swarm))
+            .count();
+  }
+
+  /** Formats the number of seeds for each pair, and lists the pairs without one. */
   public static String table(Figures ofAllSeeds) {
     StringBuilder table =
         new StringBuilder(String.format(Locale.ROOT, "  %-23s", "seeds with both"));
-    for (int column = 1; column <= FEATURES.size(); column++) {
-      table.append(String.format(Locale.ROOT, "%5d", column));
+    for (int column = 1; column < PARTS.size(); column++) {
+      table.append(String.format(Locale.ROOT, "%4d", column));
     }
-    for (Part row : partnersOf(FEATURES.get(0)).toList()) {
-      int index = FEATURES.indexOf(row);
-      table.append(
-          String.format(Locale.ROOT, "%n  %2s %-20s", index < 0 ? "" : index + 1, row.name));
-      for (Part column : index < 0 ? FEATURES : FEATURES.subList(0, index)) {
+    for (int index = 0; index < PARTS.size(); index++) {
+      Part row = PARTS.get(index);
+      table.append(String.format(Locale.ROOT, "%n  %2d %-20s", index + 1, row.name));
+      for (Part column : PARTS.subList(0, index)) {
         Pair pair = new Pair(column, row);
         table.append(
             String.format(
-                Locale.ROOT, "%5s", pair.obstacle() == null ? ofAllSeeds.of(PREFIX + pair) : "-"));
+                Locale.ROOT, " %3s", pair.obstacle() == null ? ofAllSeeds.of(PREFIX + pair) : "-"));
       }
     }
-    table.append(
-        String.format(Locale.ROOT, "%n  column 1 is %s; impossible are:%n", FEATURES.get(0).name));
+    table.append(String.format(Locale.ROOT, "%n"));
+    unexpected(ofAllSeeds)
+        .forEach(line -> table.append(String.format(Locale.ROOT, "    %s%n", line)));
+    table.append(String.format(Locale.ROOT, "  impossible are:%n"));
     all()
         .filter(pair -> pair.obstacle() != null)
         .forEach(

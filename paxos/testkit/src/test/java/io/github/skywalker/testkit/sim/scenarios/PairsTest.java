@@ -36,6 +36,24 @@ class PairsTest {
   }
 
   @Test
+  void twoFaultsAreAPair() {
+    figures.count("kills");
+    figures.count("partitions");
+    pairs.noteFaults();
+
+    assertEquals(List.of("pair: kills + partitions"), reached());
+  }
+
+  @Test
+  void theTableNamesTheMissingPairsAndTheFeaturesOfDifferentNodes() {
+    String table = Pairs.table(figures);
+
+    assertTrue(table.contains("ephemeral nodes + throwing releases is missing"));
+    assertTrue(table.contains("wipes + surges: an ephemeral node never keeps its name"));
+    assertTrue(table.contains("older format + wrong decisions: a decision needs format 4"));
+  }
+
+  @Test
   void theEmptiedDisksOfARestoreAreNoFault() {
     pairs.noteFaults();
     happen(Feature.BACKUPS);

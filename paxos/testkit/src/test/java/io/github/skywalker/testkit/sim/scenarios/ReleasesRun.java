@@ -125,7 +125,8 @@ final class ReleasesRun {
       script.awaitReady(hosts);
       new CatalogOperator(script, agenda, oracle, faults.crashes(), managed).begin();
     }
-    operator.begin();
+    operator.beginRepairs();
+    operator.beginDeployments();
     recur("propose", swarm.proposeEveryNanos, this::proposeSome);
     recur("propose a bad command", swarm.runNanos / 10, this::proposeBad);
     recur("query", 2 * swarm.proposeEveryNanos, (random, host, group) -> query(host, group));

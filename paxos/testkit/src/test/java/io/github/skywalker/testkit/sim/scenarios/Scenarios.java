@@ -95,7 +95,7 @@ public final class Scenarios {
       case REPAIRS -> scripted(cluster -> new RepairsRun(script, cluster).play());
       case SIZES -> scripted(cluster -> new SizesRun(script, cluster).play());
       case BUGS -> scripted(cluster -> new BugsRun(script, cluster).play());
-      case ORCHESTRATORS -> scripted(cluster -> new OrchestratorRun(script, cluster).play());
+
       case REBUILDS -> scripted(cluster -> new RebuildsRun(script, cluster).play());
       case PROMISES -> scripted(cluster -> new PromisesRun(script, cluster).play());
       case OUTAGES -> scripted(cluster -> new OutagesRun(script, cluster).play());
@@ -197,7 +197,7 @@ public final class Scenarios {
   }
 
   private ScenarioScript mixed() {
-    MixedRun run = new MixedRun(script, stage.agenda(), stage.oracle(), stage.faults());
+    MixedRun run = new MixedRun(stage);
     return new ScenarioScript(
         (process, node) -> run.options(process, node, options::limit), run::play);
   }
