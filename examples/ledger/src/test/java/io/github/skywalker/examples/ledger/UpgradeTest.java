@@ -4,6 +4,7 @@ import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.ProposeOptions;
@@ -35,7 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes real servers from a release to this build, with their data, backups and clients. */
+/**
+ * Takes real servers from a release to this build, with their data, backups and clients. The tool
+ * of this build runs the commands of the manual, also against the nodes of the release.
+ */
 @Tag("upgrade")
 @Tag("real-time")
 final class UpgradeTest {
@@ -137,7 +141,7 @@ final class UpgradeTest {
   private void finishUpgrade(String released, Client client, long firstWatched) throws Exception {
     RemoteGroup acme = client.group("acme");
     restart(3, Jvm.CLASS_PATH);
-    operate("finalize-upgrade");
+    awaitTool(2, commandOfManual("releases.md", "finalize-upgrade") + " --yes");
     awaitNewVersion(acme);
     checkpointAndDeposit(acme);
     assertRefundIsWatched(client, firstWatched);
@@ -233,9 +237,26 @@ final class UpgradeTest {
   }
 
   private void restart(int node, String build) throws IOException, InterruptedException {
+    String check = commandOfManual("cluster.md", "check-stop db1:7001");
+    awaitTool(node % 3 + 1, check.replace("db1:7001", address(node)));
     nodes.stop(node, PATIENCE_SECONDS);
     start(node, build);
-    await(node, "GET", "/health/ready");
+    awaitTool(node, commandOfManual("cluster.md", "health"));
+  }
+
+  private static String commandOfManual(String page, String command) throws IOException {
+    String text = Files.readString(Path.of("../../api/docs", page));
+    assertTrue(text.contains("skywalker " + command), page + " lacks the command " + command);
+    return command;
+  }
+
+  /** Repeats a command of this build's tool, at the admin port of a node, until it succeeds. */
+  private void awaitTool(int node, String command) {
+    List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+    words.add("--admin=" + admin(node));
+    words.add("--admin-token-file=token");
+    Await.slowly(PATIENCE_SECONDS, "skywalker " + command)
+        .untilAsserted(() -> run(Jvm.CLASS_PATH, TOOL, words.toArray()));
   }
 
   private void start(int node, String build) throws IOException {
