@@ -1,6 +1,7 @@
 package typical;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.util.Await;
@@ -96,6 +97,34 @@ class ApplicationTest {
     pooled.awaitUp("readinessState");
     assertEquals("503 {\"status\":\"OUT_OF_SERVICE\"}", pooled.get(pooled.web, "/readyz", false));
     assertEquals("", String.join("\n", warnings));
+  }
+
+  @Test
+  void aStartWithTheCodeOfAotProcessingHasTheIndicatorsAndKeepsItsRole() throws Exception {
+    Instance node = processed("node", "--skywalker.client=false");
+    node.start();
+    node.awaitUp("readinessState");
+    assertEquals("503 {\"status\":\"OUT_OF_SERVICE\"}", node.get(node.web, "/readyz", false));
+    node.awaitUp("skywalkerLiveness");
+
+    Instance client = processed("client", "--skywalker.client=true");
+    client.start();
+    client.awaitExit();
+    assertFalse(client.lines("AOT processing has built this application as a node").isEmpty());
+  }
+
+  private Instance processed(String name, String property) {
+    Jvm jvm =
+        Jvm.of(
+                Application.class,
+                "--skywalker.join=" + String.join(",", addresses),
+                "--skywalker.address=" + addresses.get(all.size()),
+                "--skywalker.data-directory=data-" + name,
+                property)
+            .options("-Dspring.aot.enabled=true");
+    Instance instance = new Instance(name, directory, JDK, jvm);
+    all.add(instance);
+    return instance;
   }
 
   private Map<String, String> answersWithoutStarter() throws Exception {

@@ -16,7 +16,8 @@ import org.springframework.core.env.Environment;
 class ClientBeans {
   private final Setup setup;
 
-  ClientBeans(SkywalkerProperties properties) {
+  ClientBeans(SkywalkerProperties properties, Environment environment) {
+    Role.require(true, environment);
     this.setup = new Setup(properties);
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.spring;
 
 import io.github.skywalker.api.Node;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -45,6 +46,8 @@ final class HealthBeans implements BeanDefinitionRegistryPostProcessor {
       Actuator actuator, Supplier<Supplier<HealthReport>> createCheck) {
     RootBeanDefinition definition = new RootBeanDefinition(actuator.indicatorType());
     definition.setInstanceSupplier(() -> actuator.indicator(createCheck.get()));
+    // AOT processing cannot write code for a supplier. This class defines the bean at each start.
+    definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
     return definition;
   }
 

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -47,7 +49,8 @@ class NodeBeans {
   private final SkywalkerProperties properties;
   private final Setup setup;
 
-  NodeBeans(SkywalkerProperties properties) {
+  NodeBeans(SkywalkerProperties properties, Environment environment) {
+    Role.require(false, environment);
     this.properties = properties;
     this.setup = new Setup(properties);
   }
@@ -118,34 +121,36 @@ class NodeBeans {
     return new NodeMetrics(node);
   }
 
+  /** Has no condition, because AOT processing would decide it before the address is set. */
   @Bean
   @Lazy(false)
-  @ConditionalOnProperty("skywalker.admin.address")
-  AutoCloseable skywalkerAdminServer(Node node) {
-    String address = Property.required("admin.address", properties.admin().address(), "");
+  @Nullable AutoCloseable skywalkerAdminServer(Node node) {
+    String address = properties.admin().address();
+    if (address == null || address.equalsIgnoreCase("false")) {
+      return null;
+    }
     if (!ClassUtils.isPresent(ADMIN_SERVER, NodeBeans.class.getClassLoader())) {
       throw Property.invalid(
           "admin.address", address, "Add the dependency io.github.skywalker:skywalker-admin.");
     }
-    return Admin.start(node, address, properties.admin().tokenFile(), setup.isAlone());
+    return Admin.start(node, address, properties.admin(), setup.isAlone());
   }
 
   /** Is loaded only if the application has the admin server. */
   private static final class Admin {
     static AutoCloseable start(
-        Node node, String address, @Nullable Path tokenFile, boolean isAlone) {
+        Node node, String address, SkywalkerProperties.Admin admin, boolean isAlone) {
       InetSocketAddress local = Property.parse("admin.address", address, Property::localAddress);
       try {
         try {
-          return AdminServer.start(node, options(local, tokenFile));
+          return AdminServer.start(node, options(local, admin));
         } catch (IOException failed) {
           if (!isAlone || !(failed.getCause() instanceof BindException)) {
             throw failed;
           }
           // Spring keeps the contexts of earlier tests open.
           AdminServer server =
-              AdminServer.start(
-                  node, options(new InetSocketAddress(local.getAddress(), 0), tokenFile));
+              AdminServer.start(node, options(new InetSocketAddress(local.getAddress(), 0), admin));
           log.info(
               "skywalker.admin.address is in use, so this instance takes the port {}.",
               server.address().getPort());
@@ -156,8 +161,12 @@ class NodeBeans {
       }
     }
 
-    private static AdminOptions options(InetSocketAddress address, @Nullable Path tokenFile) {
-      AdminOptions options = Property.parse("admin.address", address, own -> AdminOptions.at(own));
+    private static AdminOptions options(
+        InetSocketAddress address, SkywalkerProperties.Admin admin) {
+      AdminOptions options =
+          Property.parse("admin.address", address, own -> AdminOptions.at(own))
+              .withHostNames(Objects.requireNonNullElse(admin.hostNames(), List.of()));
+      Path tokenFile = admin.tokenFile();
       try {
         return tokenFile == null ? options : options.withTokenFile(tokenFile);
       } catch (IOException failed) {

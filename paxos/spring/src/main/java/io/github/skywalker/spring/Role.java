@@ -16,6 +16,18 @@ final class Role {
         && binder.bind("skywalker.join", String[].class).orElseGet(() -> new String[0]).length > 0;
   }
 
+  /** Refuses a start in another role than the one for which AOT processing has selected beans. */
+  static void require(boolean hasClientBeans, Environment environment) {
+    if (isClient(environment) != hasClientBeans) {
+      throw Property.invalid(
+          "client",
+          environment.getProperty("skywalker.client"),
+          "AOT processing has built this application as a "
+              + (hasClientBeans ? "client" : "node")
+              + ". Set skywalker.client and skywalker.join in the build as at the start.");
+    }
+  }
+
   static final class IsClient implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

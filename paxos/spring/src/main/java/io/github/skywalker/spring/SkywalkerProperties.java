@@ -129,6 +129,19 @@ public record SkywalkerProperties(
    *
    * @param address the local host and port of the page and the command {@code skywalker}
    * @param tokenFile the file with the token that actions require. Default: actions are off.
+   * @param hostNames further names under which the port answers, such as that of a service or a
+   *     proxy. Default: only IP addresses, {@code localhost} and the host of the node.
    */
-  public record Admin(@Nullable String address, @Nullable Path tokenFile) {}
+  public record Admin(
+      @Nullable String address, @Nullable Path tokenFile, @Nullable List<String> hostNames) {
+
+    /** Creates the properties, as Spring does. */
+    @ConstructorBinding
+    public Admin {}
+
+    /** Creates the properties of a port without further names. */
+    public Admin(@Nullable String address, @Nullable Path tokenFile) {
+      this(address, tokenFile, null);
+    }
+  }
 }

@@ -31,6 +31,8 @@ final class Variables {
           "SKYWALKER_(ADMIN|ADMIN_CA|CACHE|JAVA_OPTS|TLS_KEY_PASSWORD"
               + "|(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT_[0-9]+_(TCP|UDP|SCTP).*))");
 
+  private static final String LIST_ELEMENT = "(join|admin[._]host[-_]?names)[_\\[][0-9]+[_\\]]?";
+
   private Variables() {}
 
   /** Keeps {@code SKYWALKER_ADMIN}, the address for our command, from being bound. */
@@ -55,7 +57,7 @@ final class Variables {
     String known =
         properties.stream()
             .map(name -> name.replace("-", "[-_]?").replace(".", "[._]").replace("NAME", ".+"))
-            .collect(Collectors.joining("|", "(?i)skywalker[._](join[_\\[][0-9]+[_\\]]?|", ")"));
+            .collect(Collectors.joining("|", "(?i)skywalker[._](" + LIST_ELEMENT + "|", ")"));
     Set<String> all = new TreeSet<>(environment.getSystemEnvironment().keySet());
     all.addAll(System.getProperties().stringPropertyNames());
     for (String name : all) {

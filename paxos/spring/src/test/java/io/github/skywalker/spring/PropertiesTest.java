@@ -1,5 +1,6 @@
 package io.github.skywalker.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +11,7 @@ import io.github.skywalker.coordination.SharedMap;
 import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.util.Jvm;
 import java.io.File;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -185,6 +187,29 @@ class PropertiesTest {
             .results()
             .map(each -> each.group(1))
             .toList());
+  }
+
+  @Test
+  void theAdminPortAnswersToItsFurtherNames() throws Exception {
+    AdminServer server =
+        instances
+            .start(
+                List.of(
+                    "skywalker.admin.address=" + Instances.freeAddress(),
+                    "skywalker.admin.host-names=peers,peers.shop"))
+            .getBean(AdminServer.class);
+
+    assertTrue(answerTo(server, "peers.shop").startsWith("HTTP/1.1 200"));
+    String refusal = answerTo(server, "other");
+    assertTrue(refusal.contains("the property skywalker.admin.host-names."), refusal);
+  }
+
+  private static String answerTo(AdminServer server, String host) throws Exception {
+    try (Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
+      String request = "GET /health/live HTTP/1.1\r\nHost: " + host + "\r\nConnection: close";
+      socket.getOutputStream().write((request + "\r\n\r\n").getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
   }
 
   @Test

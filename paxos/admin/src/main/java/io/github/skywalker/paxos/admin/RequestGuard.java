@@ -44,7 +44,8 @@ final class RequestGuard {
         : Optional.of(
             "This server is not known as \""
                 + nameIn(host)
-                + "\". Use its IP address, or add the name to AdminOptions.withHostNames.");
+                + "\". Use its IP address, or add the name to AdminOptions.withHostNames, the"
+                + " option --admin-host-names, or the property skywalker.admin.host-names.");
   }
 
   /** Returns the reason for refusing a request that comes from a page of another site. */

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,6 +18,7 @@ public final class AdminFlags {
 
   private static final String PORT = "--admin-port";
   private static final String TOKEN_FILE = "--admin-token-file";
+  private static final String HOST_NAMES = "--admin-host-names";
 
   @Option(
       names = PORT,
@@ -35,6 +37,15 @@ public final class AdminFlags {
   private @Nullable Path tokenFile;
 
   @Option(
+      names = HOST_NAMES,
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "further names under which the admin port answers, such as that of a service or a proxy;"
+              + " default: only IP addresses, localhost and the host of the node")
+  private List<String> hostNames = List.of();
+
+  @Option(
       names = "--admin-tls",
       description = "the admin port uses HTTPS, with the certificate of --tls-cert")
   private boolean usesTls;
@@ -48,8 +59,8 @@ public final class AdminFlags {
    * @param ownHost the host name of the node. It is resolved only by the source, because the node
    *     may have to wait for it.
    * @param tls the files of the node; null if it has none
-   * @throws IllegalArgumentException if the port is malformed, or a token file is given without a
-   *     port
+   * @throws IllegalArgumentException if the port is malformed, or a token file or host names are
+   *     given without a port
    * @throws IOException if the file with the token is unusable
    */
   public Supplier<Optional<AdminOptions>> options(String ownHost, @Nullable TlsOptions tls)
@@ -61,6 +72,9 @@ public final class AdminFlags {
     if (port == null) {
       if (tokenFile != null) {
         throw new IllegalArgumentException(TOKEN_FILE + " needs " + PORT);
+      }
+      if (!hostNames.isEmpty()) {
+        throw new IllegalArgumentException(HOST_NAMES + " needs " + PORT);
       }
       return Optional::empty;
     }
@@ -77,7 +91,7 @@ public final class AdminFlags {
             new AdminOptions(
                 resolved.get(),
                 checked.token(),
-                checked.hostNames(),
+                Set.copyOf(hostNames),
                 usesTls ? tls : null,
                 checked.tokenFile()));
   }
