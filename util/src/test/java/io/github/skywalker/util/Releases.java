@@ -1,11 +1,8 @@
 package io.github.skywalker.util;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -66,22 +63,6 @@ public final class Releases {
    * @param arguments the arguments of {@code .ci/released-build}
    */
   public static String jar(String... arguments) throws IOException, InterruptedException {
-    Path script =
-        Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-            .map(directory -> directory.resolve(".ci/released-build"))
-            .filter(Files::exists)
-            .findFirst()
-            .orElseThrow(() -> new IOException("The working directory is outside the repository"));
-    List<String> command = new ArrayList<>(List.of(script.toString()));
-    command.addAll(List.of(arguments));
-    Process build =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    try (BufferedReader output = build.inputReader()) {
-      String jar = output.readLine();
-      if (build.waitFor() != 0 || jar == null) {
-        throw new IOException("The last release cannot be built; see the output of the build");
-      }
-      return jar;
-    }
+    return CiScripts.pathFrom("released-build", arguments);
   }
 }
