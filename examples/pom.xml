@@ -31,6 +31,7 @@
     <module>benchmark</module>
     <module>echo</module>
     <module>journey</module>
+    <module>kubernetes</module>
     <module>ledger</module>
     <module>libpaxos</module>
     <module>reports</module>

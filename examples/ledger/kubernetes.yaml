@@ -1,4 +1,4 @@
-# Six nodes of the ledger in three zones. This file is not tested on a cluster. See README.md.
+# Six nodes of the ledger in three zones. See README.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -30,17 +30,27 @@ spec:
   replicas: 6
   # The cluster is founded only when the first three pods run.
   podManagementPolicy: Parallel
+  # A rolling update ignores the disruption budget. Replace the pods with examples/kubernetes/roll.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: ledger }
   template:
     metadata:
       labels: { app: ledger }
     spec:
-      securityContext: { runAsUser: 10001, fsGroup: 10001 }
+      terminationGracePeriodSeconds: 30 # above 15 s for the close
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           minDomains: 3
+          nodeTaintsPolicy: Honor
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: { app: ledger }
@@ -56,6 +66,7 @@ spec:
             - --data=/data/node
             - --admin-port=0.0.0.0:9001
             - --admin-token-file=/etc/ledger/token
+            - --admin-host-names=ledger,ledger.$(NAMESPACE),ledger.$(NAMESPACE).svc,ledger.$(NAMESPACE).svc.cluster.local
           env:
             - name: POD
               valueFrom:
@@ -81,10 +92,16 @@ spec:
           resources:
             requests: { cpu: 500m, memory: 1Gi }
             limits: { memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp } # Native libraries are unpacked here.
             - { name: token, mountPath: /etc/ledger, readOnly: true }
       volumes:
+        - { name: tmp, emptyDir: {} }
         - name: token
           secret: { secretName: ledger-admin }
   volumeClaimTemplates:

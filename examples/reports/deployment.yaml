@@ -9,6 +9,7 @@ spec:
   selector: { app: reports }
   ports:
     - { name: peers, port: 7001 }
+    - { name: admin, port: 9001 }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -24,23 +25,47 @@ spec:
     metadata:
       labels: { app: reports }
     spec:
-      terminationGracePeriodSeconds: 75 # 30 s for jobs, 15 s for the drain, and 15 s for the close
+      terminationGracePeriodSeconds: 90 # above 30 s for jobs, two leases of up to 10 s, 15 s for the drain, and 15 s for the close
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
+          minDomains: 3 # A pod waits for a third host, instead of sharing one.
+          nodeTaintsPolicy: Honor # Hosts that refuse the pods do not count.
+          matchLabelKeys: [pod-template-hash] # The pods that a rollout replaces do not count.
           labelSelector:
             matchLabels: { app: reports }
       containers:
         - name: reports
           image: reports:0.7.0
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: { fieldPath: metadata.namespace }
             - { name: SKYWALKER_JOIN, value: "reports-peers:7001" }
             - { name: SKYWALKER_EPHEMERAL, value: "true" }
             # These two override the application.properties of the example, which is for one computer.
             - { name: SKYWALKER_ADDRESS, value: "" }
             - { name: SKYWALKER_DATADIRECTORY, value: /data }
             - { name: SKYWALKER_ADMIN_ADDRESS, value: "0.0.0.0:9001" }
+            - { name: SKYWALKER_ADMIN_TOKENFILE, value: /etc/reports/token }
+            - name: SKYWALKER_ADMIN_HOSTNAMES
+              value: reports-peers,reports-peers.$(POD_NAMESPACE),reports-peers.$(POD_NAMESPACE).svc,reports-peers.$(POD_NAMESPACE).svc.cluster.local
+            - { name: JDK_JAVA_OPTIONS, value: "-Dstore=http://reports-store:8080" } # See store.yaml.
+          resources:
+            requests: { cpu: 250m, memory: 768Mi }
+            limits: { memory: 768Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           readinessProbe:
             httpGet: { path: /health/ready, port: 9001 }
             periodSeconds: 2
@@ -53,8 +78,13 @@ spec:
             failureThreshold: 150
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp } # Native libraries are unpacked here.
+            - { name: token, mountPath: /etc/reports, readOnly: true }
       volumes:
         - { name: data, emptyDir: {} }
+        - { name: tmp, emptyDir: {} }
+        - name: token
+          secret: { secretName: reports-admin }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

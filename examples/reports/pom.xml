@@ -74,6 +74,7 @@
               <goal>repackage</goal>
             </goals>
             <configuration>
+              <mainClass>io.github.skywalker.examples.reports.Reports</mainClass>
               <classifier>app</classifier>
               <attach>false</attach>
             </configuration>

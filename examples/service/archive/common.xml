@@ -63,10 +63,12 @@
         <include>examples/journey/src/**/DatabaseSimulationTest.java</include>
         <include>examples/journey/src/**/Pipeline.java</include>
         <include>examples/journey/src/**/Server.java</include>
+        <include>examples/kubernetes/roll</include>
         <include>examples/ledger/Containerfile</include>
         <include>examples/ledger/kubernetes.yaml</include>
         <include>examples/ledger/src/main/**/*.java</include>
         <include>examples/libpaxos/src/**/Deliveries.java</include>
+        <include>examples/reports/Containerfile</include>
         <include>examples/reports/*.yaml</include>
         <include>examples/reports/typical/**</include>
       </includes>

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Compares the StatefulSet with the command line. No test runs it on Kubernetes. */
+/** Compares the StatefulSet with the command line. {@code examples/kubernetes} runs it. */
 final class KubernetesTest {
   @Test
   void theServerAcceptsTheArgumentsOfTheStatefulSet() throws IOException {

@@ -80,8 +80,10 @@ final class Manifest {
     Map<String, String> all = new TreeMap<>();
     for (Object variable : (List<?>) at(container, "env")) {
       String value = (String) at(variable, "value");
-      if (value == null && "metadata.name".equals(at(variable, "valueFrom.fieldRef.fieldPath"))) {
-        value = pod;
+      if (value == null) {
+        value =
+            Map.of("metadata.name", pod, "metadata.namespace", "default")
+                .get((String) at(variable, "valueFrom.fieldRef.fieldPath"));
       }
       for (Map.Entry<String, String> earlier : all.entrySet()) {
         value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());

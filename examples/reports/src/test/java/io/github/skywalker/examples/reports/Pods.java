@@ -130,6 +130,8 @@ final class Pods implements AutoCloseable {
     Map<String, String> variables = manifest.environment(name);
     // The pods share one computer, on which each would find the same address.
     variables.replace("SKYWALKER_ADDRESS", "", address + ":" + manifest.peerPort());
+    Path token = Files.writeString(directory.resolve("token-" + pod), "0123456789abcdef");
+    variables.replace("SKYWALKER_ADMIN_TOKENFILE", token.toString());
     variables.replaceAll(
         (variable, value) ->
             value.equals(manifest.mountPath())

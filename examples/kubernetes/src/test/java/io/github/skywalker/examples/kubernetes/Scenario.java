@@ -1,0 +1,345 @@
+package io.github.skywalker.examples.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Jvm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * The steps of an operator, with the commands of the manual. This program is the first process of
+ * its namespaces, so its end also ends the control plane and all pods.
+ */
+final class Scenario {
+  static final Path EXAMPLES = Path.of("..").toAbsolutePath().normalize();
+
+  private static final long START = System.nanoTime();
+  private static final int PATIENCE_SECONDS = 300;
+  private static final List<String> ZONES = List.of("a", "b", "c");
+
+  /** A task of a background thread. */
+  interface Task {
+    void run() throws Exception;
+  }
+
+  private final Path directory;
+  private final ControlPlane api;
+  private final Kubelet kubelet;
+
+  /** The name of the workload, and the value of the label {@code app}. */
+  private final String app;
+
+  private final String service;
+
+  private Scenario(Path programs, Path directory, String app, String service) throws Exception {
+    this.directory = directory;
+    this.app = app;
+    this.service = service;
+    Container.createNetwork();
+    this.api = new ControlPlane(programs, directory.resolve("control"));
+    this.kubelet = new Kubelet(api, directory.resolve("pods"));
+    inBackground(kubelet::run);
+    addHost("control", "d", 4);
+    api.kubectl("taint node control node-role.kubernetes.io/control-plane:NoSchedule");
+    addHost("a1", "a", 32); // The scheduler prefers the emptiest host.
+    addHost("b1", "b", 4);
+    addHost("c1", "c", 4);
+    addVolumes();
+    Path token = Files.writeString(directory.resolve("token"), "0123456789abcdef\n");
+    api.kubectl("create secret generic " + app + "-admin --from-file=token=" + token);
+  }
+
+  /**
+   * The arguments are the name of the scenario, the directory of the programs, and an empty one.
+   */
+  public static void main(String[] arguments) {
+    Path programs = Path.of(arguments[1]);
+    Path directory = Path.of(arguments[2]);
+    inBackground(
+        () -> {
+          switch (arguments[0]) {
+            case "deployment" ->
+                new Scenario(programs, directory, "reports", "reports-peers").deployment();
+            case "statefulset" ->
+                new Scenario(programs, directory, "reports", "reports-peers").statefulSet();
+            case "ledger" -> new Scenario(programs, directory, "ledger", "ledger").ledger();
+            default -> throw new IllegalArgumentException(arguments[0]);
+          }
+          Runtime.getRuntime().halt(0);
+        });
+  }
+
+  /** Runs a task whose failure ends the scenario. */
+  static void inBackground(Task task) {
+    new Thread(
+            () -> {
+              try {
+                task.run();
+              } catch (Exception | AssertionError failure) {
+                failure.printStackTrace();
+                Runtime.getRuntime().halt(1);
+              }
+            })
+        .start();
+  }
+
+  static void note(String event) {
+    System.out.println(Duration.ofNanos(System.nanoTime() - START).toSeconds() + " s: " + event);
+  }
+
+  private void deployment() throws Exception {
+    Load load = startReports("deployment");
+
+    api.kubectl("set image deployment/reports reports=reports:next");
+    api.kubectl("rollout status deployment/reports --timeout=" + PATIENCE_SECONDS + "s");
+    awaitPodsOnOwnHosts(3);
+    load.continuesAfter("the rollout");
+
+    drain("b1");
+    load.continuesAfter("the drain of a host without a spare one");
+    api.kubectl("uncordon b1");
+    awaitPodsOnOwnHosts(3);
+    load.continuesAfter("the return of the host");
+
+    addHost("a2", "a", 4);
+    addHost("b2", "b", 4);
+    api.kubectl("scale deployment/reports --replicas=5");
+    awaitPodsOnOwnHosts(5);
+    api.kubectl("scale deployment/reports --replicas=3");
+    awaitPodsOnOwnHosts(3);
+    load.continuesAfter("the scaling");
+    assertJobsContinue();
+  }
+
+  private void statefulSet() throws Exception {
+    Load load = startReports("statefulset");
+
+    // A rolling update of Kubernetes would stop a second pod while this one has no host.
+    String host = hostOf("reports-0");
+    drain(host);
+    List<String> others = List.of(uidOf("reports-1"), uidOf("reports-2"));
+    api.kubectl("set image statefulset/reports reports=reports:next");
+    Process roll = startRoll();
+    await("the metric of the alert ReplicasMissing").until(() -> lacksReplicas("reports-1"));
+    await("two running pods while the third has no host")
+        .during(Duration.ofSeconds(8))
+        .until(() -> pods().stream().filter(Scenario::isReady).count() == 2);
+    assertEquals(others, List.of(uidOf("reports-1"), uidOf("reports-2")));
+    load.continuesAfter("the drain of a host, and the start of a rollout");
+    api.kubectl("uncordon " + host);
+    awaitRoll(roll, 3);
+    awaitPodsOnOwnHosts(3);
+    load.continuesAfter("the rollout");
+
+    addHost("a2", "a", 4);
+    growAndShrink(3, "reports-3.reports-peers:7001");
+    load.continuesAfter("the scaling");
+    assertJobsContinue();
+  }
+
+  private void ledger() throws Exception {
+    api.kubectl("apply -f " + EXAMPLES.resolve("ledger/kubernetes.yaml"));
+    await("skywalker init")
+        .untilAsserted(() -> skywalker("init --admin=ledger-0.ledger.shop.svc:9001"));
+    awaitPods(6);
+    for (String zone : ZONES) {
+      assertEquals(
+          2, pods().stream().filter(pod -> pod.text("spec.nodeName").startsWith(zone)).count());
+    }
+    skywalker("create-group acme ledger 3");
+    skywalker("create-group globex ledger 3");
+    Load load = Load.onLedger("ledger:7501", "acme", "globex");
+
+    api.kubectl("set image statefulset/ledger node=ledger:next");
+    awaitRoll(startRoll(), 6);
+    load.continuesAfter("the rollout");
+
+    addHost("b2", "b", 4);
+    drain("b1");
+    awaitPods(6);
+    load.continuesAfter("the drain of a host with two pods");
+
+    growAndShrink(6, "ledger-6.ledger.shop.svc:7501");
+    load.continuesAfter("the scaling");
+  }
+
+  /** Applies a manifest with one addition: the nodes accept the client of the test. */
+  private Load startReports(String kind) throws Exception {
+    api.kubectl("apply -f " + EXAMPLES.resolve("reports/store.yaml"));
+    String variable = "            - { name: SKYWALKER_JOIN,";
+    api.apply(
+        Files.readString(EXAMPLES.resolve("reports/" + kind + ".yaml"))
+            .replace(
+                variable,
+                "            - { name: SKYWALKER_MAXCLIENTS, value: \"4\" }\n" + variable));
+    awaitPodsOnOwnHosts(3);
+    skywalker("checkpoint"); // It needs the token.
+    Load load = Load.onMap("reports-peers:7001");
+    load.continuesAfter("the start");
+    return load;
+  }
+
+  private void assertJobsContinue() throws IOException {
+    List<PodWorker> stores = kubelet.workers("reports-store");
+    Path newest = stores.get(stores.size() - 1).log;
+    int known = Files.readString(newest).length();
+    await("both jobs")
+        .until(
+            () -> Files.readString(newest).substring(known),
+            requests -> requests.contains("/report") && requests.contains("/stock"));
+    for (PodWorker store : stores) {
+      assertFalse(Files.readString(store.log).contains("refused"), "An old token: " + store.log);
+    }
+  }
+
+  private void growAndShrink(int replicas, String addedNode) throws Exception {
+    api.kubectl("scale statefulset/" + app + " --replicas=" + (replicas + 1));
+    awaitPods(replicas + 1);
+    skywalker("drain " + addedNode + " --yes");
+    api.kubectl("scale statefulset/" + app + " --replicas=" + replicas);
+    awaitPods(replicas);
+  }
+
+  private void drain(String host) throws IOException, InterruptedException {
+    api.kubectl("drain " + host + " --delete-emptydir-data --timeout=" + PATIENCE_SECONDS + "s");
+  }
+
+  private Process startRoll() throws IOException {
+    return api.command(EXAMPLES.resolve("kubernetes/roll") + " " + app).inheritIO().start();
+  }
+
+  private void awaitRoll(Process roll, int replicas) throws Exception {
+    assertTrue(roll.waitFor(2L * PATIENCE_SECONDS, TimeUnit.SECONDS), "The rollout has stalled");
+    assertEquals(0, roll.exitValue());
+    assertEquals(
+        replicas,
+        pods().stream()
+            .filter(pod -> pod.list("spec.containers").get(0).text("image").endsWith(":next"))
+            .count());
+  }
+
+  /** Runs the command {@code skywalker}, by default with the name of the service. */
+  private void skywalker(String arguments) throws IOException, InterruptedException {
+    ProcessBuilder tool =
+        Jvm.of(io.github.skywalker.paxos.tool.Main.class)
+            .arguments(List.of(arguments.split(" ", -1)))
+            .options("-Djdk.net.hosts.file=" + Kubelet.HOSTS)
+            .builder();
+    tool.environment().put("SKYWALKER_ADMIN", service + ".shop.svc:9001");
+    tool.environment().put("SKYWALKER_ADMIN_TOKEN_FILE", directory.resolve("token").toString());
+    Commands.run(tool);
+    note("skywalker " + arguments);
+  }
+
+  private boolean lacksReplicas(String pod) throws IOException, InterruptedException {
+    URI metrics =
+        URI.create("http://" + api.get("pods", pod).text("status.podIP") + ":9001/metrics");
+    try (InputStream page = metrics.toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .anyMatch(line -> line.matches("skywalker_groups_lacking_replicas\\S* [1-9].*"));
+    }
+  }
+
+  private List<Json> pods() throws IOException, InterruptedException {
+    return api.list("pods").stream()
+        .filter(pod -> pod.text("metadata.labels.app").equals(app))
+        .toList();
+  }
+
+  private String hostOf(String pod) throws IOException, InterruptedException {
+    return api.get("pods", pod).text("spec.nodeName");
+  }
+
+  private String uidOf(String pod) throws IOException, InterruptedException {
+    return api.get("pods", pod).text("metadata.uid");
+  }
+
+  private static boolean isReady(Json pod) {
+    return !pod.has("metadata.deletionTimestamp")
+        && pod.list("status.conditions").stream()
+            .anyMatch(
+                each -> each.text("type").equals("Ready") && each.text("status").equals("True"));
+  }
+
+  private List<Json> awaitPods(int count) {
+    return await(count + " ready pods")
+        .until(this::pods, all -> all.size() == count && all.stream().allMatch(Scenario::isReady));
+  }
+
+  private void awaitPodsOnOwnHosts(int count) {
+    List<String> hosts = awaitPods(count).stream().map(pod -> pod.text("spec.nodeName")).toList();
+    assertEquals(count, hosts.stream().distinct().count(), hosts::toString);
+  }
+
+  private static ConditionFactory await(String what) {
+    return Await.slowly(PATIENCE_SECONDS, what).pollInterval(Duration.ofMillis(500));
+  }
+
+  private void addHost(String name, String zone, int cores) throws Exception {
+    api.kubectl(
+        "create -f "
+            + Files.writeString(
+                directory.resolve("host.yaml"),
+                """
+                apiVersion: v1
+                kind: Node
+                metadata:
+                  name: %1$s
+                  labels: {kubernetes.io/hostname: %1$s, topology.kubernetes.io/zone: %2$s}
+                status:
+                  allocatable: {cpu: "%3$d", memory: %4$dGi, pods: "100"}
+                  conditions: [{type: Ready, status: "True", lastHeartbeatTime: "%5$s"}]
+                """
+                    .formatted(name, zone, cores, 4 * cores, Instant.now())));
+  }
+
+  /** Adds disks that can move between the hosts of a zone, as those of a cloud do. */
+  private void addVolumes() throws IOException, InterruptedException {
+    StringBuilder objects =
+        new StringBuilder(
+            """
+            apiVersion: storage.k8s.io/v1
+            kind: StorageClass
+            metadata:
+              name: zonal
+              annotations: {storageclass.kubernetes.io/is-default-class: "true"}
+            provisioner: kubernetes.io/no-provisioner
+            volumeBindingMode: WaitForFirstConsumer
+            """);
+    for (String zone : ZONES) {
+      for (int number = 0; number < 3; number++) {
+        objects.append(
+            """
+            ---
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: %1$s%2$d}
+            spec:
+              storageClassName: zonal
+              capacity: {storage: 10Gi}
+              accessModes: [ReadWriteOnce]
+              local: {path: /disks/%1$s%2$d}
+              nodeAffinity:
+                required:
+                  nodeSelectorTerms:
+                    - matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [%1$s]}]
+            """
+                .formatted(zone, number));
+      }
+    }
+    api.apply(objects.toString());
+  }
+}
