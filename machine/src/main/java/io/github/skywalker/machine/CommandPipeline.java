@@ -68,9 +68,13 @@ final class CommandPipeline {
     return machines;
   }
 
-  /** See {@link WakeUps#wakeUpAt}. */
+  int sessions() {
+    return sessions.size();
+  }
+
+  /** Returns when an idle group needs a value: for {@link WakeUps}, or to end its sessions. */
   long wakeUpAt() {
-    return wakeUps.wakeUpAt();
+    return Math.min(wakeUps.wakeUpAt(), sessions.allExpireAt());
   }
 
   /** Like the other {@code execute}, for a value whose large outputs nobody needs. */

@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages with the request ids of all groups of a node. The recently used ones are on the heap,
- * and the others in a file. The place of a page has no effect on the execution. Rule Q15.
+ * The pages with the request ids and the sessions of all groups of a node. The recently used ones
+ * are on the heap, and the others in a file. The place of a page has no effect on the execution.
+ * Rule Q15.
  *
  * <p>Callers hold the lock of this object.
  */
@@ -118,7 +119,9 @@ final class RequestPages {
       return content;
     } catch (IOException failed) {
       throw new UncheckedIOException(
-          "Request ids cannot be read from the disk. Check it, and start the node again", failed);
+          "Request ids and sessions cannot be read from the disk. Check it, and start the node"
+              + " again",
+          failed);
     }
   }
 
@@ -168,7 +171,8 @@ final class RequestPages {
     } catch (IOException refused) {
       if (retryAbove == 0) {
         log.warn(
-            "Request ids cannot be written to the disk, so they fill the heap. Check the disk: {}",
+            "Request ids and sessions cannot be written to the disk, so they fill the heap. Check"
+                + " the disk: {}",
             refused.toString());
       }
       retryAbove = heapBytes + RETRY_BYTES;

@@ -4,11 +4,14 @@ import io.github.skywalker.api.RequestId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executed requests, sorted by their ids. The rows are in {@link RequestPages}, so each method can
- * throw an {@link java.io.UncheckedIOException}. Only the list of the pages is always on the heap.
+ * Executed requests, sorted by their ids. {@link OpenSessions} stores its own numbers in such rows.
+ * The rows are in {@link RequestPages}, so each method can throw an {@link
+ * java.io.UncheckedIOException}. Only the list of the pages is always on the heap.
  *
  * <p>Thread: one at a time. A {@link #copy} may be used by another one.
  */
@@ -142,6 +145,27 @@ final class RequestRows {
       isRegistered = true;
       pages.releaseAfter(this, leaves);
     }
+  }
+
+  /** Returns all rows in the order of their ids. They must not change meanwhile. */
+  Stream<Row> all() {
+    return leaves.stream()
+        .flatMap(
+            leaf -> {
+              long[] content = read(leaf);
+              return IntStream.range(0, leaf.count).mapToObj(at -> rowAt(content, at));
+            });
+  }
+
+  /** Removes the row with an id, and returns it; null if there is none. */
+  @Nullable Row remove(RequestId request) {
+    if (isEmpty()) {
+      return null;
+    }
+    int index = leafOf(request);
+    Leaf leaf = leaves.get(index);
+    int at = search(read(leaf), leaf.count, request);
+    return at < 0 ? null : remove(index, at);
   }
 
   /** Removes the {@link #first} row, and returns it. */

@@ -25,11 +25,6 @@ final class SessionOwners {
     count(owner, -1);
   }
 
-  void clear() {
-    byHost.clear();
-    byOwner.clear();
-  }
-
   private void count(long owner, int change) {
     if (owner != NODE) {
       byHost.merge(hostOf(owner), change, (old, more) -> old + more == 0 ? null : old + more);

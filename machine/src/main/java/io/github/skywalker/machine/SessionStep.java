@@ -18,6 +18,11 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
   /** The header of an entry that is too short for one. No session has its sequence number. */
   private static final SessionStep INVALID = new SessionStep(0, -1, 0, Entry.TOMBSTONE);
 
+  /** Returns the step that ends a session: it confirms a result that cannot exist. Rule E11. */
+  public static SessionStep end(long session) {
+    return new SessionStep(session, 1, Long.MAX_VALUE, Entry.TOMBSTONE);
+  }
+
   /** Returns the payload of an entry with this header. The caller puts the value at its end. */
   public byte[] payload(int valueBytes) {
     byte[] payload = new byte[BYTES + valueBytes];

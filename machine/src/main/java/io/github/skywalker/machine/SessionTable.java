@@ -1,6 +1,8 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.Commands.Span;
+import io.github.skywalker.machine.OpenSessions.Session;
+import io.github.skywalker.machine.OpenSessions.Use;
 import io.github.skywalker.machine.SessionResult.Kind;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
@@ -12,8 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -46,28 +46,16 @@ final class SessionTable {
   private static final List<Kind> STORED =
       List.of(Kind.EXECUTED, Kind.OUTPUT_LOST, Kind.CANCELLED, Kind.UNKNOWN);
 
-  private static final class Session {
-    long owner;
-    long lastSequence;
-    long usedAt;
-    boolean hasEnded;
-
-    final StoredResults.OfSession results;
-
-    Session(StoredResults store) {
-      this.results = store.new OfSession();
-    }
-  }
-
-  /** The sessions in the order of their last use. */
-  private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
-
-  private final SessionOwners owners = new SessionOwners();
+  private final OpenSessions sessions;
   private final StoredResults store;
   private long opened;
 
+  /** No session was used after this time. */
+  private long lastUsedAt;
+
   SessionTable(StoredResults store) {
     this.store = store;
+    this.sessions = new OpenSessions(store);
   }
 
   /**
@@ -110,17 +98,17 @@ final class SessionTable {
       if (step.sequence() == 0) {
         return new Decision(span, null, 0, new SessionResult(Kind.OPENED, open(step, time), null));
       }
-      Session session = sessions.get(step.session());
+      Session session = sessions.use(step.session());
       if (session == null) {
         return new Decision(span, null, 0, SessionResult.of(Kind.EXPIRED));
       }
       if (step.answeredUpTo() > session.lastSequence) {
-        // A restore or a recovery has lost proposals, which the sender will never repeat.
-        release(session);
-        sessions.remove(step.session());
+        // The sender has closed. Or a restore or a recovery has lost proposals, which the sender
+        // will never repeat.
+        sessions.end(session.id);
         return new Decision(span, null, 0, SessionResult.of(Kind.EXPIRED));
       }
-      session.usedAt = time;
+      noteUse(session, time);
       if (step.sequence() > session.lastSequence + 1) {
         return new Decision(span, session, 0, SessionResult.of(Kind.EARLY));
       }
@@ -158,6 +146,7 @@ final class SessionTable {
         }
       }
       limit();
+      sessions.park();
       return outputs;
     }
 
@@ -231,54 +220,56 @@ final class SessionTable {
     }
 
     private void limit() {
-      while (sessions.size() > MAX_SESSIONS) {
-        endOldest(owners.largest());
+      if (sessions.size() <= MAX_SESSIONS) {
+        return;
+      }
+      List<Use> remaining = new ArrayList<>(sessions.uses().toList());
+      SessionOwners owners = new SessionOwners();
+      remaining.forEach(use -> owners.add(use.owner()));
+      while (remaining.size() > MAX_SESSIONS) {
+        LongPredicate isLargest = owners.largest();
+        int oldest = 0;
+        while (!isLargest.test(remaining.get(oldest).owner())) {
+          oldest++;
+        }
+        Use ended = remaining.remove(oldest);
+        owners.remove(ended.owner());
+        sessions.end(ended.id());
       }
     }
   }
 
-  /** Ends the session that was not used for the longest time, among those of some owners. */
-  private void endOldest(LongPredicate ofOwners) {
-    Iterator<Session> oldest = sessions.values().iterator();
-    Session session = oldest.next();
-    while (!ofOwners.test(session.owner)) {
-      session = oldest.next();
-    }
-    release(session);
-    oldest.remove();
-  }
-
-  /** Frees the results and the share of a session that ends. */
-  private void release(Session session) {
-    session.hasEnded = true;
-    session.results.forgetUpTo(Long.MAX_VALUE);
-    owners.remove(session.owner);
+  int size() {
+    return sessions.size();
   }
 
   /** Ends the sessions that have not been used for long. Called before each value. */
   void expire(long time) {
-    if (sessions.isEmpty()) {
-      return;
-    }
-    for (Iterator<Session> oldest = sessions.values().iterator(); oldest.hasNext(); ) {
-      Session session = oldest.next();
-      if (time - session.usedAt <= RETENTION_MILLIS) {
-        return;
-      }
-      release(session);
-      oldest.remove();
+    while (sessions.size() > 0 && time - sessions.oldest().usedAt() > RETENTION_MILLIS) {
+      sessions.end(sessions.oldest().id());
     }
   }
 
+  /**
+   * Returns the time at which one value ends all sessions, unless they are used again; {@link
+   * Long#MAX_VALUE} if there is none.
+   */
+  long allExpireAt() {
+    return sessions.size() == 0 ? Long.MAX_VALUE : lastUsedAt + RETENTION_MILLIS + 1;
+  }
+
   private long open(SessionStep step, long time) {
-    Session session = new Session(store);
-    session.owner = step.owner();
-    session.usedAt = time;
     long id = step.session() + ++opened * ID_STEP;
-    if (sessions.putIfAbsent(id, session) == null) {
-      owners.add(session.owner);
+    if (sessions.use(id) == null) {
+      noteUse(sessions.add(id, step.owner()), time);
     }
     return id;
+  }
+
+  private void noteUse(Session session, long time) {
+    session.usedAt = time;
+    // After a reset of the time, a session from before it may be the last one to expire.
+    lastUsedAt = sessions.size() == 1 ? time : Math.max(lastUsedAt, time);
   }
 
   /* Checkpoints. */
@@ -291,9 +282,9 @@ final class SessionTable {
       out.writeLong(opened);
       out.writeInt(sessions.size());
     }
-    for (Map.Entry<Long, Session> each : sessions.entrySet()) {
-      Session session = each.getValue();
-      out.writeLong(each.getKey());
+    List<Session> all = sessions.states().toList();
+    for (Session session : all) {
+      out.writeLong(session.id);
       out.writeLong(session.lastSequence);
       out.writeLong(session.usedAt);
       Map<Long, SessionResult> results = session.results.copy();
@@ -309,7 +300,7 @@ final class SessionTable {
         }
       }
     }
-    for (Session session : sessions.values()) {
+    for (Session session : all) {
       out.writeLong(session.owner);
     }
     return bytes.toByteArray();
@@ -317,20 +308,19 @@ final class SessionTable {
 
   /** Replaces the content by that of a checkpoint. */
   void restore(byte[] encoded) throws IOException {
-    sessions.values().forEach(session -> session.results.forgetUpTo(Long.MAX_VALUE));
-    sessions.clear();
-    owners.clear();
+    sessions.endAll();
     opened = 0;
     if (encoded.length == 0) {
       return;
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     opened = in.readLong();
+    List<Session> all = new ArrayList<>();
     for (int left = in.readInt(); left > 0; left--) {
-      Session session = new Session(store);
-      sessions.put(in.readLong(), session);
+      Session session = sessions.add(in.readLong(), SessionOwners.NODE);
+      all.add(session);
       session.lastSequence = in.readLong();
-      session.usedAt = in.readLong();
+      noteUse(session, in.readLong());
       for (int results = in.readInt(); results > 0; results--) {
         long sequence = in.readLong();
         Kind kind = STORED.get(in.readByte());
@@ -342,10 +332,11 @@ final class SessionTable {
             new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
       }
     }
-    boolean hasOwners = in.available() > 0;
-    for (Session session : sessions.values()) {
-      session.owner = hasOwners ? in.readLong() : SessionOwners.NODE;
-      owners.add(session.owner);
+    if (in.available() > 0) {
+      for (Session session : all) {
+        session.owner = in.readLong();
+      }
     }
+    sessions.park();
   }
 }

@@ -1,8 +1,9 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.storage.disk.PageFile;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,21 @@ public final class StoredResults {
   /** The approximate memory of a result without its output. */
   private static final int OVERHEAD_BYTES = 64;
 
+  /** The approximate memory that the results of one session take in addition, if it has any. */
+  private static final int SESSION_OVERHEAD_BYTES = 384;
+
+  private record SessionKey(Object group, long id) {}
+
+  /** The results of the sessions that are not on the heap, as long as they have any. */
+  private final Map<SessionKey, OfSession> parked = new HashMap<>();
+
   private final Pool large = new Pool(MAX_LARGE_BYTES);
   private final Pool small = new Pool(MAX_SMALL_BYTES);
 
   /** The outputs of requests with an id, which have their own bound. Rule E8. */
   final RequestOutputs requestOutputs = new RequestOutputs();
 
-  /** The ids of these requests. Rule Q15. */
+  /** The ids of these requests, and the parked sessions. Rule Q15. */
   final RequestPages requestPages;
 
   /** Creates an empty store that holds all request ids on the heap. */
@@ -56,18 +65,58 @@ public final class StoredResults {
     this.requestPages = new RequestPages(requestIds, maxBytesOfIds);
   }
 
+  /** Returns the results of a session that is new, or that is no longer parked. */
+  synchronized OfSession resultsOf(Object group, long id) {
+    OfSession results = parkedResultsOf(group, id);
+    parked.remove(results.key);
+    return results;
+  }
+
+  /** Returns the results of a session that stays parked. */
+  synchronized OfSession parkedResultsOf(Object group, long id) {
+    SessionKey key = new SessionKey(group, id);
+    OfSession results = parked.get(key);
+    return results != null ? results : new OfSession(key);
+  }
+
   /** The results of one session, by sequence number. Any of them may disappear at any time. */
   final class OfSession {
     private final ResultQueue ofLarge = new ResultQueue();
     private final ResultQueue ofSmall = new ResultQueue();
 
+    private final SessionKey key;
+
+    private OfSession(SessionKey key) {
+      this.key = key;
+    }
+
+    /** Lets {@link #resultsOf} find the results, when their session no longer refers to them. */
+    void park() {
+      synchronized (StoredResults.this) {
+        if (!isEmpty()) {
+          parked.put(key, this);
+        }
+      }
+    }
+
+    private boolean isEmpty() {
+      return ofLarge.isEmpty() && ofSmall.isEmpty();
+    }
+
+    /** Called when newer results have displaced some of these. */
+    private void displaced() {
+      if (isEmpty()) {
+        parked.remove(key);
+      }
+    }
+
     /** Adds one result for consecutive sequence numbers, which are higher than all before. */
     void put(long first, int count, SessionResult result) {
       synchronized (StoredResults.this) {
         if (outputBytes(result) > SMALL_OUTPUT_BYTES) {
-          large.put(ofLarge, first, count, result);
+          large.put(this, ofLarge, first, count, result);
         } else {
-          small.put(ofSmall, first, count, result);
+          small.put(this, ofSmall, first, count, result);
         }
       }
     }
@@ -101,7 +150,7 @@ public final class StoredResults {
     private final int maxBytes;
 
     /** The shares that hold results, in the order of their newest ones. */
-    private final Set<ResultQueue> shares = new LinkedHashSet<>();
+    private final Map<ResultQueue, OfSession> shares = new LinkedHashMap<>();
 
     private @Nullable ResultQueue newest;
     private long bytes;
@@ -110,17 +159,20 @@ public final class StoredResults {
       this.maxBytes = maxBytes;
     }
 
-    void put(ResultQueue share, long first, int count, SessionResult result) {
+    void put(OfSession session, ResultQueue share, long first, int count, SessionResult result) {
       if (share != newest || share.isEmpty()) {
         shares.remove(share);
-        shares.add(share);
+        shares.put(share, session);
         newest = share;
       }
+      bytes += share.isEmpty() ? SESSION_OVERHEAD_BYTES : 0;
       share.add(first, count, result);
       bytes += count * memoryOf(result);
       while (bytes > maxBytes) {
-        ResultQueue oldest = shares.iterator().next();
-        forgetUpTo(oldest, oldest.firstSequence());
+        Map.Entry<ResultQueue, OfSession> oldest = shares.entrySet().iterator().next();
+        OfSession ofOldest = oldest.getValue();
+        forgetUpTo(oldest.getKey(), oldest.getKey().firstSequence());
+        ofOldest.displaced();
       }
     }
 
@@ -130,6 +182,7 @@ public final class StoredResults {
         bytes -= each * share.removeFirst(sequence);
         if (share.isEmpty()) {
           shares.remove(share);
+          bytes -= SESSION_OVERHEAD_BYTES;
         }
       }
       share.trim();

@@ -3,18 +3,25 @@ package io.github.skywalker.machine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.PageFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Rules E10, E11. */
 final class SessionTableTest {
@@ -269,6 +276,77 @@ final class SessionTableTest {
       table.restore(table.encode());
     }
     assertEquals(Kind.EXECUTED, idle.get());
+  }
+
+  @Test
+  void aLateCopyOfAnEndedSessionIsNotExecutedEvenIfItsOpeningIsRepeated() {
+    long id = open();
+    execute(proposal(id, 1));
+
+    execute(SessionStep.end(id));
+    assertEquals(0, table.size());
+    open();
+
+    assertEquals(List.of(Kind.EXPIRED, Kind.EXPIRED), kinds(proposal(id, 1), proposal(id, 2)));
+    assertEquals(1, executed);
+  }
+
+  @Test
+  void oneValueAtTheNamedTimeEndsAllSessionsAlsoAfterAResetOfTheTime() throws IOException {
+    assertEquals(Long.MAX_VALUE, table.allExpireAt());
+    time = 5_000;
+    open();
+    time = 1_000;
+    for (int i = 0; i < 3 * OpenSessions.MAX_RECENT; i++) {
+      open();
+    }
+    table.restore(table.encode());
+
+    table.expire(table.allExpireAt() - 1);
+    assertEquals(1 + 3 * OpenSessions.MAX_RECENT, table.size());
+    table.expire(table.allExpireAt());
+    assertEquals(Long.MAX_VALUE, table.allExpireAt());
+  }
+
+  @Test
+  void theSessionsOfAllGroupsShareOneBoundAndKeepTheirStateOnDisk(@TempDir Path directory)
+      throws IOException {
+    int maxBytes = 32 << 10;
+    StoredResults node =
+        new StoredResults(new PageFile(new FileDisk(), directory, "pages", 0), maxBytes);
+    List<SessionTable> groups = Stream.generate(() -> new SessionTable(node)).limit(20).toList();
+    List<Long> ids = List.of();
+    for (SessionTable group : groups) {
+      table = group;
+      ids = Stream.generate(this::open).limit(200).toList();
+      ids.forEach(id -> execute(proposal(id, 1)));
+    }
+    assertTrue(node.requestPages.heapBytes() < maxBytes + 2 * PageFile.PAGE_BYTES);
+
+    for (SessionTable group : groups) {
+      table = group;
+      table.restore(table.encode());
+      for (long id : ids) {
+        assertEquals(List.of(Kind.EXECUTED, Kind.EARLY), kinds(proposal(id, 1), proposal(id, 3)));
+      }
+    }
+    assertEquals(20 * 200, executed);
+  }
+
+  @Test
+  void parkedSessionsExpireInTheOrderOfTheirUse() {
+    List<Long> ids = new ArrayList<>(Stream.generate(this::open).limit(500).toList());
+    Collections.shuffle(ids, new Random(1));
+    for (long id : ids) {
+      time++;
+      execute(proposal(id, 1));
+    }
+
+    time += SessionTable.RETENTION_MILLIS - 199;
+    assertEquals(
+        List.of(Kind.EXPIRED, Kind.EXECUTED),
+        kinds(proposal(ids.get(299), 2), proposal(ids.get(300), 2)));
+    assertEquals(200, table.size());
   }
 
   /** A backup was restored, or a group was recovered from a replica that lagged. */

@@ -272,6 +272,13 @@ public final class ClientDestinations implements Destinations<Address> {
   }
 
   @Override
+  public void sendLast(Address node, SessionRequest end) {
+    if (isOpen(node)) {
+      send(node, end);
+    }
+  }
+
+  @Override
   public long progressOfFrame(Address node) {
     Connection connection = connections.get(node);
     return connection != null && connection.isOpen() ? connection.line.progressOfFrame() : 0;

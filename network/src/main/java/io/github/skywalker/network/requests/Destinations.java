@@ -35,6 +35,12 @@ public interface Destinations<T> {
     send(node, request.message());
   }
 
+  /**
+   * Sends the end of a session while the sender closes, if that needs no new connection. A node
+   * sends none, because it has only one session in each group for its whole run.
+   */
+  default void sendLast(T node, SessionRequest end) {}
+
   /** Sends a query, or another request with one answer. */
   default void send(T node, CallRequest request) {
     send(node, request.message());

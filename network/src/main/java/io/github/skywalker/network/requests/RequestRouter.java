@@ -476,7 +476,21 @@ public final class RequestRouter<T> implements RequestSender {
         intake.close(why);
       }
     }
-    return CompletableFuture.runAsync(() -> reset(why), loop);
+    return CompletableFuture.runAsync(
+        () -> {
+          sessions.values().forEach(this::endInGroup);
+          reset(why);
+        },
+        loop);
+  }
+
+  /** Lets the group forget a session early. If the request is lost, the session expires. */
+  private void endInGroup(Session<T> session) {
+    SessionRequest last = session.lastRequest();
+    T node = shared.preferred.get(session.key());
+    if (last != null && node != null) {
+      shared.destinations.sendLast(node, last);
+    }
   }
 
   /**

@@ -145,6 +145,11 @@ final class Session<T> {
     }
   }
 
+  /** Returns the request that ends the session in its group; null unless it is open and idle. */
+  @Nullable SessionRequest lastRequest() {
+    return phase == Phase.OPEN && !isActive() ? SessionRequest.end(GroupKey.of(group), id) : null;
+  }
+
   /** Closes the session if no proposal waits, and its group is an earlier one than the given. */
   void closeIfBefore(int newGroup) {
     if (phase == Phase.OPEN && !isActive() && group < newGroup) {

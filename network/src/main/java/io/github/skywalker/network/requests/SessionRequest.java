@@ -64,6 +64,20 @@ public record SessionRequest(
         : how.withRequestId(new RequestId(message.getRequestMillis(), message.getRequestRandom()));
   }
 
+  /**
+   * Returns the request that ends a session. It cancels the first proposal, which has its result,
+   * and confirms a result that cannot exist. Nodes of all versions end the session then. Rule E11.
+   */
+  static SessionRequest end(GroupKey group, long session) {
+    return new SessionRequest(
+        group, 0, session, 1, Long.MAX_VALUE, ProposeOptions.DEFAULT, List.of());
+  }
+
+  /** Whether this request is an {@link #end}. */
+  public boolean isEnd() {
+    return answeredUpTo == Long.MAX_VALUE && sequence == 1 && values.isEmpty();
+  }
+
   /** Whether proposals with these options can share a request and an entry of the log. */
   public static boolean allowsRun(ProposeOptions how) {
     return how.condition().isEmpty()

@@ -32,6 +32,7 @@ import io.github.skywalker.util.RoomWaiters;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,7 @@ public final class Proposals {
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
   private final RoomWaiters waiters;
+  private final EndedSessions endedSessions = new EndedSessions();
 
   /** Whether the group loop has ended, so that nothing takes proposals from the queue. */
   private volatile boolean ended;
@@ -215,6 +217,23 @@ public final class Proposals {
     return true;
   }
 
+  /** Ends a session with the next proposal of this node. If that fails, the session expires. */
+  public void endSession(long session) {
+    long[] due = endedSessions.add(session);
+    if (due.length > 0) {
+      addEnds(due, queue);
+      queued(clock.nanos());
+    }
+  }
+
+  private void addEnds(long[] sessions, Collection<Event.Proposal> to) {
+    for (int i = 0; i < sessions.length && check.acceptBuiltIn() == null; i++) {
+      byte[] payload = SessionStep.end(sessions[i]).payload(0);
+      ProposeCallback unheard = ofLibrary(result -> {});
+      to.add(proposal(Entry.SESSION, payload, 0, ProposeOptions.DEFAULT, unheard, clock.nanos()));
+    }
+  }
+
   /**
    * Whether the sender of a session should keep fewer proposals in progress. Rule Q17.
    *
@@ -324,18 +343,27 @@ public final class Proposals {
       ProposeOptions how,
       ProposeCallback callback,
       long now) {
-    long timeout = how.timeout().orElse(options.proposeTimeout()).toNanos();
-    queue.add(
-        new Event.Proposal(
-            new Caller(callback, now, acceptedBytes, how.requestId().isPresent()),
-            machine,
-            how.masterVersion().orElse(0),
-            value,
-            how.requestId().orElse(null),
-            now + timeout,
-            timeout,
-            ProposalCondition.of(how)));
+    queue.add(proposal(machine, value, acceptedBytes, how, callback, now));
     queued(now);
+  }
+
+  private Event.Proposal proposal(
+      int machine,
+      byte[] value,
+      int acceptedBytes,
+      ProposeOptions how,
+      ProposeCallback callback,
+      long now) {
+    long timeout = how.timeout().orElse(options.proposeTimeout()).toNanos();
+    return new Event.Proposal(
+        new Caller(callback, now, acceptedBytes, how.requestId().isPresent()),
+        machine,
+        how.masterVersion().orElse(0),
+        value,
+        how.requestId().orElse(null),
+        now + timeout,
+        timeout,
+        ProposalCondition.of(how));
   }
 
   private void queued(long now) {
@@ -358,6 +386,9 @@ public final class Proposals {
     List<Event.Proposal> proposals = new ArrayList<>();
     for (Event.Proposal next = queue.poll(); next != null; next = queue.poll()) {
       proposals.add(next);
+    }
+    if (!proposals.isEmpty()) {
+      addEnds(endedSessions.take(), proposals);
     }
     return proposals;
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
+import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.network.requests.SessionRequest;
@@ -57,6 +58,11 @@ final class ProposalRequests {
       Group group,
       Consumer<GroupReply> refused) {
     long since = clock.nanos();
+    if (request.isEnd()) {
+      group.proposals().endSession(request.session());
+      from.reply(Replies.to(request.message(), GroupReply.Kind.EXPIRED).build());
+      return true;
+    }
     ProposeCallback answer =
         result -> {
           answer(from, request, row, group, result, since, refused);

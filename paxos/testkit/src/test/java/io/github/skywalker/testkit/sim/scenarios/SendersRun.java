@@ -44,6 +44,8 @@ import java.util.function.UnaryOperator;
  *   <li>Several groups return large outputs. A node must keep at most 16 MiB of them.
  *   <li>Groups lose their majority, and get more requests than may wait. A client and a node must
  *       still serve a healthy group.
+ *   <li>Many clients write once, and close or vanish. Those that close must end their sessions, and
+ *       no late copy of a proposal may be executed.
  *   <li>All nodes are replaced while the client is idle. Its next proposal must succeed.
  *   <li>A second cluster gets the address of a retired node. The client must report it, and use it
  *       only when it is told to.
@@ -82,6 +84,7 @@ final class SendersRun {
   /** The host of the second cluster; null until that is founded. */
   private Host stranger;
 
+  private int executions;
   private int queryCalls;
   private int callsInSecondCluster;
 
@@ -132,6 +135,7 @@ final class SendersRun {
     @Override
     public byte[] execute(Execution execution) {
       callsInSecondCluster += isStranger ? 1 : 0;
+      executions++;
       return new byte[execution.copyValue()[0] << 20];
     }
 
@@ -154,6 +158,7 @@ final class SendersRun {
             this::lostResults,
             this::largeOutputs,
             this::deadGroups,
+            this::shortClients,
             this::replaceAllNodes,
             this::secondCluster,
             largeResults::play);
@@ -237,6 +242,18 @@ final class SendersRun {
       expectOk("a proposal with a large output", client.propose(name, LARGE));
       copies.add(sent.get(sent.size() - 1));
     }
+    long bytes =
+        repliesTo(anyOf(first), copies).stream()
+            .filter(reply -> reply.getOutputCount() > 0)
+            .mapToLong(reply -> reply.getOutput(0).size())
+            .sum();
+    if (bytes == 0 || bytes > MAX_STORED_BYTES) {
+      judge.fail("a node keeps the newest outputs, within its bound", "it keeps %d bytes", bytes);
+    }
+  }
+
+  /** Delivers late copies of requests to a node. */
+  private List<GroupReply> repliesTo(Host host, List<GroupRequest> copies) {
     List<GroupReply> replies = new ArrayList<>();
     Requester sender =
         new Requester() {
@@ -250,16 +267,45 @@ final class SendersRun {
             replies.add(reply);
           }
         };
-    SimNetwork node = anyOf(first).process().network();
+    SimNetwork node = host.process().network();
     node.run(() -> node.visitors().received(sender, copies));
     script.await("the replies to late copies", () -> replies.size() == copies.size());
-    long bytes =
-        replies.stream()
-            .filter(reply -> reply.getOutputCount() > 0)
-            .mapToLong(reply -> reply.getOutput(0).size())
-            .sum();
-    if (bytes == 0 || bytes > MAX_STORED_BYTES) {
-      judge.fail("a node keeps the newest outputs, within its bound", "it keeps %d bytes", bytes);
+    return replies;
+  }
+
+  /** Enough clients vanish that some of their sessions are parked. Rules E11, Q15. */
+  private void shortClients() {
+    List<GroupRequest> ofClosed = new ArrayList<>();
+    List<GroupRequest> ofVanished = new ArrayList<>();
+    for (int i = 0; i < 24; i++) {
+      ClientProcess job = new ClientProcess(script, anyOf(first), RequestRouter.Limits.NONE);
+      expectOk("a short client", job.propose(MAIN, SMALL));
+      boolean closes = script.random.nextBoolean();
+      job.transport().proposals().stream().limit(1).forEach((closes ? ofClosed : ofVanished)::add);
+      if (closes) {
+        script.call("a close", () -> job.destinations().router().close("the client was closed"));
+      }
+      job.end();
+    }
+    script.pass(SECONDS);
+    for (Host host : first) { // The ends wait for a proposal at their nodes.
+      repliesTo(host, ofVanished.stream().limit(1).toList());
+    }
+    script.pass(SECONDS);
+
+    int before = executions;
+    expectReplies(GroupReply.Kind.EXPIRED, ofClosed);
+    expectReplies(GroupReply.Kind.DONE, ofVanished);
+    if (executions != before) {
+      judge.fail("late copies are not executed", "%d calls of machines", executions - before);
+    }
+  }
+
+  private void expectReplies(GroupReply.Kind kind, List<GroupRequest> copies) {
+    for (GroupReply reply : repliesTo(anyOf(first), copies)) {
+      if (reply.getKind() != kind) {
+        judge.fail("only closed clients end their sessions", "%s, not %s", reply.getKind(), kind);
+      }
     }
   }
 

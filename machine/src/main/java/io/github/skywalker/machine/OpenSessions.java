@@ -1,0 +1,170 @@
+package io.github.skywalker.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.machine.RequestRows.Row;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of a group in the order of their last use. The few newest ones are objects. The
+ * others are parked in {@link RequestPages}, which have one bound for the node. The place of a
+ * session has no effect on the execution. Rule Q15.
+ *
+ * <p>Each method can throw an {@link java.io.UncheckedIOException}. Thread: apply loop.
+ */
+final class OpenSessions {
+  /** The most sessions that stay objects between two values. */
+  static final int MAX_RECENT = 8;
+
+  /** The state of one session. It may be changed only between {@link #use} and {@link #park}. */
+  static final class Session {
+    final long id;
+    final StoredResults.OfSession results;
+    long owner;
+    long lastSequence;
+    long usedAt;
+    boolean hasEnded;
+
+    private Session(long id, long owner, StoredResults.OfSession results) {
+      this.id = id;
+      this.owner = owner;
+      this.results = results;
+    }
+  }
+
+  /** The facts that decide which session ends next. */
+  record Use(long id, long owner, long usedAt) {}
+
+  private final StoredResults store;
+
+  /** Identifies the group in the store, which must not keep this object from being collected. */
+  private final Object group = new Object();
+
+  /** All of them were used later than the parked ones. */
+  private Map<Long, Session> recent = inOrderOfUse();
+
+  /** The key is the turn and the id of a parked session. The values are its time and its owner. */
+  private final RequestRows byTurn;
+
+  /** The key is the id of a parked session. The values are its turn and its last number. */
+  private final RequestRows byId;
+
+  private long lastTurn;
+
+  /** The first row of {@link #byTurn}; null if it was not read yet. Each value asks for it. */
+  private @Nullable Use oldestParked;
+
+  OpenSessions(StoredResults store) {
+    this.store = store;
+    this.byTurn = new RequestRows(store.requestPages);
+    this.byId = new RequestRows(store.requestPages);
+  }
+
+  int size() {
+    return recent.size() + byId.size();
+  }
+
+  /** Adds a session with a new id, as the most recently used one. */
+  Session add(long id, long owner) {
+    Session session = new Session(id, owner, store.resultsOf(group, id));
+    recent.put(id, session);
+    return session;
+  }
+
+  /** Makes a session the most recently used one, and returns it; null if it does not exist. */
+  @Nullable Session use(long id) {
+    Session session = recent.get(id);
+    Row ofId = session == null ? byId.remove(keyOf(id)) : null;
+    if (ofId != null) {
+      Row ofTurn = requireNonNull(byTurn.remove(new RequestId(ofId.instance(), id)));
+      oldestParked = null;
+      session = add(id, ofTurn.output());
+      session.usedAt = ofTurn.instance();
+      session.lastSequence = ofId.output();
+    }
+    return session;
+  }
+
+  /** Removes a session that exists, and frees its results. */
+  void end(long id) {
+    Session session = requireNonNull(use(id));
+    recent.remove(id);
+    session.hasEnded = true;
+    session.results.forgetUpTo(Long.MAX_VALUE);
+  }
+
+  void endAll() {
+    while (size() > 0) {
+      end(oldest().id);
+    }
+  }
+
+  /** Moves all but the newest sessions into the pages. */
+  void park() {
+    boolean hasGrown = recent.size() > 4 * MAX_RECENT;
+    while (recent.size() > MAX_RECENT) {
+      Iterator<Session> oldest = recent.values().iterator();
+      Session session = oldest.next();
+      oldest.remove();
+      byTurn.put(new Row(new RequestId(++lastTurn, session.id), session.usedAt, session.owner));
+      byId.put(new Row(keyOf(session.id), lastTurn, session.lastSequence));
+      session.results.park();
+    }
+    if (hasGrown) { // A map never shrinks.
+      Map<Long, Session> kept = recent;
+      recent = inOrderOfUse();
+      recent.putAll(kept);
+    }
+  }
+
+  private static Map<Long, Session> inOrderOfUse() {
+    return new LinkedHashMap<>(4, 0.75f, true);
+  }
+
+  /** Returns the least recently used session. There must be one. */
+  Use oldest() {
+    if (byTurn.isEmpty()) {
+      return useOf(recent.values().iterator().next());
+    }
+    if (oldestParked == null) {
+      oldestParked = useOf(byTurn.first());
+    }
+    return oldestParked;
+  }
+
+  /** Returns all sessions, the least recently used one first. */
+  Stream<Use> uses() {
+    return Stream.concat(
+        byTurn.all().map(OpenSessions::useOf), recent.values().stream().map(OpenSessions::useOf));
+  }
+
+  /** Like {@link #uses}, with the whole states, which must not be changed. */
+  Stream<Session> states() {
+    return Stream.concat(byTurn.all().map(this::stateOf), recent.values().stream());
+  }
+
+  private Session stateOf(Row ofTurn) {
+    Use use = useOf(ofTurn);
+    Session session = new Session(use.id, use.owner, store.parkedResultsOf(group, use.id));
+    session.usedAt = use.usedAt;
+    session.lastSequence = requireNonNull(byId.get(keyOf(use.id))).output();
+    return session;
+  }
+
+  private static Use useOf(Row ofTurn) {
+    return new Use(ofTurn.request().random(), ofTurn.output(), ofTurn.instance());
+  }
+
+  private static Use useOf(Session session) {
+    return new Use(session.id, session.owner, session.usedAt);
+  }
+
+  private static RequestId keyOf(long id) {
+    return new RequestId(1, id);
+  }
+}
