@@ -223,7 +223,8 @@ public final class GroupOptions {
    * this limit, the node refuses proposals with {@link Status#OVERLOADED}, and hands over its
    * mastership if the total stays above the limit for a second. The limit also bounds,
    * approximately, the memory for such values: further ones are not kept in memory, but read from
-   * the log when the machines reach them.
+   * the log when the machines reach them. {@link NodeOptions#maxUnappliedBytes} bounds that memory
+   * for all groups together.
    *
    * <p>Default: a sixteenth of the heap, between 16 and 64 MiB. Increase it if the machines pause
    * for long.

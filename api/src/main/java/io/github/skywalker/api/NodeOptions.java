@@ -413,7 +413,8 @@ public final class NodeOptions {
   /**
    * The total size, in bytes, of the proposals, in all groups together, that may wait for their
    * result on this node. Further proposals are refused with {@link Status#OVERLOADED}. Each group
-   * also has its own limit: {@link GroupOptions#maxPendingBytes}.
+   * also has its own limit: {@link GroupOptions#maxPendingBytes}. The subscriptions of all clients
+   * have a separate bound of this size, and so have their requests that are still arriving.
    *
    * <p>Default: an eighth of the heap, between 16 and 256 MiB.
    */
@@ -442,6 +443,17 @@ public final class NodeOptions {
    */
   public long maxResultBytes() {
     return values.maxResultBytes;
+  }
+
+  /**
+   * The heap, in bytes, for the chosen values of all groups that their machines have not executed
+   * yet. Further values are read from the log when the machines reach them. A group keeps no more
+   * than is still free, and no more than {@link GroupOptions#maxUnappliedBytes}.
+   *
+   * <p>Default: an eighth of the heap, between 16 and 256 MiB.
+   */
+  public long maxUnappliedBytes() {
+    return values.maxUnappliedBytes;
   }
 
   /**
@@ -627,6 +639,7 @@ public final class NodeOptions {
     private long maxPendingBytes = HeapShare.of(8, 256L << 20);
     private long maxBacklogBytes = HeapShare.of(8, 256L << 20);
     private long maxResultBytes = HeapShare.of(8, 256L << 20);
+    private long maxUnappliedBytes = HeapShare.of(8, 256L << 20);
     private int maxPendingReads = 1 << 17;
     private int maxConnections = 256;
     private int maxContendingGroups = 256;
@@ -853,6 +866,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#maxResultBytes}: at least 1 KiB. */
     public Builder maxResultBytes(long bytes) {
       this.maxResultBytes = Checks.atLeast("NodeOptions.maxResultBytes", bytes, 1 << 10);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#maxUnappliedBytes}: at least 1. */
+    public Builder maxUnappliedBytes(long bytes) {
+      this.maxUnappliedBytes = Checks.atLeast("NodeOptions.maxUnappliedBytes", bytes, 1);
       return this;
     }
 

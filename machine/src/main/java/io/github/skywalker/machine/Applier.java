@@ -83,6 +83,7 @@ public final class Applier {
       List<StateMachine> machines,
       StoredResults results,
       SpillStore outputs,
+      UnappliedBudget budget,
       FeedState feed,
       Executor loop,
       Clock clock,
@@ -90,7 +91,7 @@ public final class Applier {
       ApplyListener listener) {
     this.log = log;
     this.loop = loop;
-    this.queue = new ApplyQueue(loop, new BacklogSteps());
+    this.queue = new ApplyQueue(loop, new BacklogSteps(), budget);
     this.preparation =
         (its, stopped) -> new CommandPipeline(group, its, results, feed, clock, stopped);
     this.runner =
@@ -124,8 +125,20 @@ public final class Applier {
   }
 
   /**
-   * Limits the memory for values that are not applied yet. Above the limit, later values are not
-   * kept in memory until the machines have caught up. Thread: the one that calls {@link #add}.
+   * Keeps the next values out of the memory if the node has none left for them. Otherwise each of
+   * thousands of groups could exceed the budget by one value. {@link #limit} must follow. Thread:
+   * the one that calls {@link #add}.
+   *
+   * @param state the state of the group after the last added value
+   */
+  public void expectValues(BuiltInState state) {
+    queue.expectValues(state);
+  }
+
+  /**
+   * Limits the memory for values that are not applied yet. Above the limit, or above the free part
+   * of the node's budget, later values are not kept in memory until the machines have caught up.
+   * Thread: the one that calls {@link #add}.
    *
    * @param state the state of the group after the last added value
    * @param maxHeldBytes the approximate limit in bytes
@@ -425,6 +438,11 @@ public final class Applier {
   /** Returns a chosen instance beyond which no machine and no feed has come. Thread: any. */
   public long reachedUpTo() {
     return Math.max(addedUpTo, heldUpTo());
+  }
+
+  /** Returns the number of open sessions. Thread: apply loop. */
+  public int sessions() {
+    return runner.pipeline().sessions();
   }
 
   /** Returns the last applied instance. Thread: any. */

@@ -50,6 +50,8 @@ final class ApplyQueue {
   private final Executor loop;
   private final BacklogHandler handler;
   private final LogGate gate;
+  private final UnappliedBudget budget;
+  private final UnappliedBudget.Share share;
   private final AtomicLong unappliedBytes = new AtomicLong();
   private final AtomicLong heldBytes = new AtomicLong();
 
@@ -66,7 +68,12 @@ final class ApplyQueue {
   private boolean abandoned;
   private volatile boolean hasBacklog;
 
-  ApplyQueue(Executor loop, BacklogHandler handler) {
+  /** See {@link #expectValues}. Thread: the one that adds values. */
+  private @Nullable BuiltInState beforeNext;
+
+  ApplyQueue(Executor loop, BacklogHandler handler, UnappliedBudget budget) {
+    this.budget = budget;
+    this.share = budget.new Share();
     this.loop = loop;
     this.handler = handler;
     this.gate = new LogGate(loop);
@@ -81,12 +88,16 @@ final class ApplyQueue {
   void addValue(QueuedValue value, Runnable apply) {
     unappliedBytes.addAndGet(value.bytes);
     synchronized (lock) {
+      if (beforeNext != null && beforeNext.executedUpTo() + 1 == value.instance) {
+        openUnlessOpen(beforeNext);
+      }
       Backlog last = backlogs.peekLast();
       if (last != null && !last.isCovered()) {
         last.addInstance(value.instance, value.bytes, value.waiting);
         return;
       }
       heldBytes.addAndGet(value.heldBytes);
+      share.take(value.heldBytes);
       addTask(
           null,
           new LogGate.AfterLog(
@@ -103,6 +114,7 @@ final class ApplyQueue {
       step.run();
     } finally {
       heldBytes.addAndGet(-value.heldBytes);
+      share.giveBack(value.heldBytes);
       unappliedBytes.addAndGet(-value.bytes);
     }
   }
@@ -146,17 +158,28 @@ final class ApplyQueue {
     }
   }
 
+  /** See {@link Applier#expectValues}. */
+  void expectValues(BuiltInState state) {
+    beforeNext = budget.freeBytes() > 0 || state.isFoundingUnknown() ? null : state.copy();
+  }
+
   /** See {@link Applier#limit}. */
   boolean limit(BuiltInState state, long maxBytes) {
-    if (heldBytes.get() > maxBytes) {
+    beforeNext = null;
+    if (heldBytes.get() > Math.min(maxBytes, budget.freeBytes())) {
       synchronized (lock) {
-        Backlog last = backlogs.peekLast();
-        if (last == null || last.isCovered()) {
-          open(new Backlog(state.copy(), state.executedUpTo()));
-        }
+        openUnlessOpen(state);
       }
     }
     return hasBacklog;
+  }
+
+  /** Makes the values after a state go to a backlog. */
+  private void openUnlessOpen(BuiltInState state) {
+    Backlog last = backlogs.peekLast();
+    if (last == null || last.isCovered()) {
+      open(new Backlog(state.copy(), state.executedUpTo()));
+    }
   }
 
   /** Returns whether there is a backlog. */
@@ -203,6 +226,7 @@ final class ApplyQueue {
    */
   void close() {
     abandon();
+    share.giveBack(Long.MAX_VALUE);
     loop.execute(this::catchUp);
   }
 

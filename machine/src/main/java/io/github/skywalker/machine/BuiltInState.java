@@ -57,7 +57,9 @@ public final class BuiltInState {
   /** Returns an independent copy. At least one instance must have been executed. */
   public BuiltInState copy() {
     BuiltInState copy = new BuiltInState(founding);
-    copy.restore(image());
+    if (executedUpTo() > 0) { // No image is valid before the first instance.
+      copy.restore(image());
+    }
     return copy;
   }
 

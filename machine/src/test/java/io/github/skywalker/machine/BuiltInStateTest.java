@@ -35,6 +35,14 @@ class BuiltInStateTest {
   }
 
   @Test
+  void aStateCanBeCopiedBeforeTheFirstInstance() {
+    BuiltInState copy = state.copy();
+
+    assertEquals(0, copy.executedUpTo());
+    assertEquals(state.membership(), copy.membership());
+  }
+
+  @Test
   void anEntryIsExecutedOnlyIfItIsTheNextOneOfItsOrigin() {
     // The last executed entry, the entry that follows, and whether it is the next one of its
     // origin.

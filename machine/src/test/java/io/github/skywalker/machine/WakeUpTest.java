@@ -162,6 +162,7 @@ final class WakeUpTest {
             List.of(new Job()),
             new StoredResults(),
             SpillStore.onHeap(),
+            new UnappliedBudget(Long.MAX_VALUE),
             new FeedState(null),
             Runnable::run,
             Clock.SYSTEM,

@@ -27,6 +27,7 @@ final class ClientConnections {
   private final long maxOutgoingBytes;
   private final int stallMillis;
   private final Reporter reporter;
+  private final ArrivingFrames arriving;
   private final Set<Channel> open = new LinkedHashSet<>();
 
   ClientConnections(
@@ -38,6 +39,7 @@ final class ClientConnections {
     this.maxOutgoingBytes = options.maxOutgoingBytes();
     this.stallMillis = timeouts.stallMillis();
     this.reporter = reporter;
+    this.arriving = new ArrivingFrames(options.maxPendingBytes());
   }
 
   /** Returns the reason to refuse a further client; null if there is none. */
@@ -89,6 +91,9 @@ final class ClientConnections {
     channel.pipeline().replace(greeter, "client", client);
     FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
     frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);
+    String decoder = channel.pipeline().context(frames).name();
+    ChannelHandler counter = arriving.counterOf(frames, () -> client.fail(ArrivingFrames.FULL));
+    channel.pipeline().addBefore(decoder, "arriving", counter);
     open.add(channel);
     channel.closeFuture().addListener(closed -> loops.onNetworkLoop(() -> open.remove(channel)));
     loops.adopt(

@@ -16,6 +16,9 @@ public final class BlockCache {
   private final Map<Object, EventBlock> blocks = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
 
+  /** The blocks that could not be written. They are not in this cache, and have their own bound. */
+  final UnwrittenEvents unwritten = new UnwrittenEvents();
+
   /** Creates an empty cache. */
   public BlockCache() {}
 

@@ -33,9 +33,6 @@ public final class EventLog {
 
   private static final int READ_AHEAD_BYTES = 128 << 10;
 
-  /** While the disk refuses events, this many wait in memory. */
-  private static final long MAX_UNWRITTEN_BYTES = 64 << 20;
-
   private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
   private static final LabelingLogger log = new LabelingLogger(EventLog.class);
 
@@ -44,12 +41,7 @@ public final class EventLog {
 
   private List<EventSegment> segments = new ArrayList<>(0);
   private long segmentBytes;
-  private final List<StoredEvent> tail = new ArrayList<>(0);
-  private EventPosition beforeTail = EventPosition.getDefaultInstance();
-  private int tailBytes;
-
-  /** A copy of the tail for all its readers; null if the tail has changed since the last one. */
-  private @Nullable EventBlock sharedTail;
+  private EventTail tail = new EventTail(EventPosition.getDefaultInstance());
 
   private boolean hasUnwritten;
   private boolean hasWarned;
@@ -68,17 +60,17 @@ public final class EventLog {
 
   /** Returns the position before the oldest event. */
   public synchronized EventPosition oldest() {
-    return segments.isEmpty() ? beforeTail : segments.get(0).after;
+    return segments.isEmpty() ? tail.after() : segments.get(0).after;
   }
 
   /** Returns the position of the newest event. */
   public synchronized EventPosition newest() {
-    return tail.isEmpty() ? beforeTail : positionOf(tail.get(tail.size() - 1));
+    return tail.newest();
   }
 
   /** Returns the size of all events. */
   public synchronized long bytes() {
-    return segmentBytes + tailBytes;
+    return segmentBytes + tail.bytes();
   }
 
   /* Writing. */
@@ -113,9 +105,7 @@ public final class EventLog {
             .setValue(value)
             .build();
     tail.add(event);
-    tailBytes += event.getSerializedSize();
-    sharedTail = null;
-    if (tailBytes >= Math.min(BLOCK_BYTES, segmentLimit(options))) {
+    if (tail.bytes() >= Math.min(BLOCK_BYTES, segmentLimit(options))) {
       cutTail(options);
     }
   }
@@ -130,17 +120,17 @@ public final class EventLog {
   }
 
   private void cutTail(FeedOptions options) {
-    long millis = tail.get(0).getMillis();
+    EventBlock block = tail.block();
+    long millis = block.getEvents(0).getMillis();
     EventSegment last = segments.isEmpty() ? null : segments.get(segments.size() - 1);
     // The count bounds the small files while a consumer holds old events back.
     if (last == null
         || last.bytes >= segmentLimit(options)
         || (millis - last.firstMillis > options.keptTime().toMillis() / SEGMENTS
             && segments.size() < 4 * SEGMENTS)) {
-      last = new EventSegment(beforeTail, millis);
+      last = new EventSegment(tail.after(), millis);
       segments.add(last);
     }
-    EventBlock block = tailBlock();
     last.add(block);
     segmentBytes += block.getSerializedSize();
     hasUnwritten = true;
@@ -148,18 +138,8 @@ public final class EventLog {
   }
 
   private void setTail(EventPosition after, List<StoredEvent> events) {
-    beforeTail = after;
-    tail.clear();
-    tail.addAll(events);
-    tailBytes = events.stream().mapToInt(StoredEvent::getSerializedSize).sum();
-    sharedTail = null;
-  }
-
-  private EventBlock tailBlock() {
-    if (sharedTail == null) {
-      sharedTail = EventBlock.newBuilder().setAfter(beforeTail).addAllEvents(tail).build();
-    }
-    return sharedTail;
+    tail = new EventTail(after);
+    events.forEach(tail::add);
   }
 
   /**
@@ -177,8 +157,10 @@ public final class EventLog {
       }
       hasUnwritten = false;
       hasWarned = false;
+      files.cache().unwritten.release(this);
     } catch (IOException failed) {
-      if (segments.stream().mapToLong(EventSegment::unwrittenBytes).sum() > MAX_UNWRITTEN_BYTES) {
+      long waiting = segments.stream().mapToLong(EventSegment::unwrittenBytes).sum();
+      if (!files.cache().unwritten.hold(this, waiting)) {
         throw failed;
       }
       if (!hasWarned) {
@@ -205,7 +187,7 @@ public final class EventLog {
   private synchronized @Nullable EventSegment takeOld(
       FeedOptions options, long millis, Iterable<EventPosition> consumers) {
     long expiry = millis - options.keptTime().toMillis();
-    if (expiry > 0 && firstTime(tail, StoredEvent::getMillis) < expiry) {
+    if (expiry > 0 && tail.firstTime() < expiry) {
       cutTail(options);
     }
     if (segments.isEmpty()) {
@@ -213,7 +195,7 @@ public final class EventLog {
     }
     EventSegment first = segments.get(0);
     long rest = bytes() - first.bytes;
-    boolean isExpired = expiry > 0 && firstTime(segments, each -> each.lastMillis) < expiry;
+    boolean isExpired = expiry > 0 && firstEnd() < expiry;
     if (rest < options.keptBytes() && !isExpired) {
       return null;
     }
@@ -272,13 +254,13 @@ public final class EventLog {
   }
 
   /**
-   * Returns the first time in a list, or the highest number if there is none. So events from before
-   * the group had a time expire together with the next ones.
+   * Returns the first time at which a segment ends, or the highest number if there is none. So
+   * events from before the group had a time expire together with the next ones.
    */
-  private static <T> long firstTime(List<T> items, ToLongFunction<T> millis) {
-    for (T item : items) {
-      if (millis.applyAsLong(item) != 0) {
-        return millis.applyAsLong(item);
+  private long firstEnd() {
+    for (EventSegment segment : segments) {
+      if (segment.lastMillis != 0) {
+        return segment.lastMillis;
       }
     }
     return Long.MAX_VALUE;
@@ -291,8 +273,8 @@ public final class EventLog {
    * Returns null if the event is deleted, or {@link #load} must be called first.
    */
   public synchronized @Nullable EventBlock blockAfter(long number) {
-    if (number >= beforeTail.getNumber()) {
-      return tailBlock();
+    if (number >= tail.after().getNumber()) {
+      return tail.block();
     }
     EventSegment segment = segmentAfter(number);
     if (segment == null) {
@@ -305,7 +287,7 @@ public final class EventLog {
   }
 
   private @Nullable EventSegment segmentAfter(long number) {
-    return number < oldest().getNumber() || number >= beforeTail.getNumber()
+    return number < oldest().getNumber() || number >= tail.after().getNumber()
         ? null
         : segments.get(firstAbove(number, segments, EventSegment::last));
   }
@@ -352,7 +334,7 @@ public final class EventLog {
   synchronized FeedSnapshot capture(FeedImage.Builder image, HeldMessages messages) {
     segments.forEach(segment -> image.addSegments(segment.image()));
     if (!newest().equals(EventPosition.getDefaultInstance())) {
-      image.setTail(tailBlock());
+      image.setTail(tail.block());
     }
     return new FeedSnapshot(files, image.build(), messages, segments);
   }
@@ -380,5 +362,8 @@ public final class EventLog {
       setTail(nextTail.getAfter(), nextTail.getEventsList());
     }
     former.forEach(segment -> segment.release(files));
+    if (files != null) {
+      files.cache().unwritten.release(this);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.feed;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,7 @@ class EventLogTest {
   @TempDir Path directory;
   private final Disk disk = new FileDisk();
   private final List<String> damaged = new ArrayList<>();
+  private final BlockCache cache = new BlockCache();
   private FeedState feed;
   private long instance;
 
@@ -51,7 +54,7 @@ class EventLogTest {
     return new FeedState(
         new FeedFiles(
             new FeedDirectory(GroupCheckpoints.open(disk, directory, group)),
-            new BlockCache(),
+            cache,
             damage -> damaged.add(damage.file())));
   }
 
@@ -152,6 +155,45 @@ class EventLogTest {
     emit(1);
     assertTrue(Files.size(directory.resolve("groups/1/feed/1")) > 0);
     assertEquals(51, all(feed).size());
+  }
+
+  @Test
+  void allGroupsShareTheMemoryForRefusedEvents() throws IOException {
+    Files.createFile(directory.resolve("groups"));
+    FeedState other = open(2);
+    for (int mebibytes = 0; mebibytes < 60; mebibytes++) {
+      emitMebibyte(mebibytes % 2 == 0 ? feed : other);
+    }
+
+    assertThrows(
+        IOException.class,
+        () -> {
+          for (int mebibytes = 0; mebibytes < 4; mebibytes++) {
+            emitMebibyte(other);
+          }
+        });
+    other.abandon();
+    feed.clear();
+    emitMebibyte(other);
+  }
+
+  private void emitMebibyte(FeedState to) throws IOException {
+    to.begin(FullTargets.NONE).emit(new byte[0], new byte[1 << 20]);
+    to.end(++instance, 1, FeedOptions.DEFAULT);
+  }
+
+  @Test
+  void theTailKeepsItsEventsWhenTheirObjectsAreCollected() throws IOException {
+    emit(3);
+    byte[] before = feed.events().blockAfter(0).toByteArray();
+    WeakReference<Object> event = new WeakReference<>(feed.events().blockAfter(0).getEvents(0));
+
+    System.gc();
+
+    assertNull(event.get());
+    assertArrayEquals(before, feed.events().blockAfter(0).toByteArray());
+    emit(1);
+    assertEquals(List.of(1L, 2L, 3L, 4L), all(feed).stream().map(StoredEvent::getNumber).toList());
   }
 
   @Test

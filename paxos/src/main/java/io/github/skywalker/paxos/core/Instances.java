@@ -284,6 +284,17 @@ final class Instances {
     }
   }
 
+  /** Removes the chosen values that exceed a share that has become smaller. */
+  void fitShare() {
+    if (tail.count() > 0) {
+      Value last = tail.get(tail.count() - 1);
+      trim();
+      if (tail.count() == 0) {
+        checksums.put(chosenUpTo, last.checksum());
+      }
+    }
+  }
+
   private void trim() {
     long mostBytes = Math.min(MAX_TAIL_BYTES, share.getAsLong());
     while (tail.count() > tailInstances || tail.bytes() > mostBytes) {

@@ -542,6 +542,7 @@ public final class Replica {
 
         @Override
         public void tick(Event.Tick event) {
+          instances.fitShare();
           if (haltReason == null) {
             releases.due(now);
             proposer.due(now);

@@ -34,6 +34,9 @@ final class WatchLine {
   /** The most bytes that are read for one reply, apart from the last watch. */
   private static final int MAX_REPLY_BYTES = 512 << 10;
 
+  /** The approximate memory of a watch in addition to its message. */
+  private static final int WATCH_OVERHEAD_BYTES = 384;
+
   private static final int RESULT_OVERHEAD_BYTES = 64;
   private static final int MAX_SILENT_TICKS = 10;
 
@@ -97,6 +100,7 @@ final class WatchLine {
       due.remove(watch);
       cold.remove(watch);
       watch.waitAt(null);
+      server.release(watch.reservedBytes);
     }
   }
 
@@ -203,6 +207,7 @@ final class WatchLine {
     private Result.@Nullable Builder verdict;
 
     private boolean isCatchingUp;
+    private int reservedBytes;
 
     Watch(FeedPoll.Watch wanted) {
       this.wanted = wanted;
@@ -219,6 +224,13 @@ final class WatchLine {
                     + " groups at one node, with prefixes of up to "
                     + Feed.MAX_PREFIX_BYTES
                     + " bytes");
+      } else if (from.isClient()) {
+        int bytes = WATCH_OVERHEAD_BYTES + wanted.getSerializedSize();
+        if (server.reserve(bytes)) {
+          reservedBytes = bytes;
+        } else {
+          verdict = result(Result.Kind.ELSEWHERE, WatchServer.FULL);
+        }
       }
     }
 

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +26,13 @@ public final class WatchServer {
   public static final String NOT_ALLOWED =
       "the node does not let clients use feeds. Set ManagedOptions.clientsMaySubscribe on all"
           + " nodes";
+
+  /** The reason for which a watch of a client is sent to another node. */
+  static final String FULL =
+      "the clients of the node follow too many groups. Raise NodeOptions.maxPendingBytes, or add"
+          + " nodes";
+
+  private static final LabelingLogger log = new LabelingLogger(WatchServer.class);
 
   private static final long TICK_NANOS = 1_000_000_000;
 
@@ -48,12 +56,18 @@ public final class WatchServer {
 
   private long additions;
 
+  /** The memory that is left for the watches of clients, in bytes. */
+  private long freeBytes;
+
+  private boolean hasWarned;
+
   /** Creates a server, which does nothing before the first poll. */
   public WatchServer(NodeResources resources, WatchedGroups groups) {
     this.loop = resources.loops().ofHeartbeats();
     this.background = resources.loops().background();
     this.clock = resources.clock();
     this.groups = groups;
+    this.freeBytes = resources.options().maxPendingBytes();
     this.maxResultBytes = resources.options().maxFrameBytes() / 2;
     // A witness has no feeds, and only names another node.
     this.allowsClients =
@@ -85,6 +99,23 @@ public final class WatchServer {
     if (line == null || !line.take(from, poll)) {
       from.reply(Replies.to(poll, GroupReply.Kind.RETRY).build());
     }
+  }
+
+  /** Takes the memory for a watch of a client, if all clients together keep their bound. */
+  boolean reserve(int bytes) {
+    if (bytes <= freeBytes) {
+      freeBytes -= bytes;
+      return true;
+    }
+    if (!hasWarned) {
+      hasWarned = true;
+      log.warn("Subscribers must use other nodes, or wait: {}.", FULL);
+    }
+    return false;
+  }
+
+  void release(int bytes) {
+    freeBytes += bytes;
   }
 
   /** Returns the set of the tasks that run after each new event of a replica. */

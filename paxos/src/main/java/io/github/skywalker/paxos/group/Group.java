@@ -127,6 +127,7 @@ public final class Group {
             options.machines(),
             resources.storedResults(),
             services.limits().results(),
+            services.limits().unapplied(),
             new FeedState(
                 kept == null
                     ? null

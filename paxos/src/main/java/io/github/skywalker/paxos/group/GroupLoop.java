@@ -305,6 +305,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     Ready ready = null;
     knownPeers.beforeStep(event);
     try {
+      applier.expectValues(replica.state());
       ready = replica.step(event, clock.nanos());
       carryOut(event, ready, whenSynced);
     } catch (RuntimeException | Error fault) {

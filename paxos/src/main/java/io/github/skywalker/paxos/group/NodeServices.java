@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
@@ -44,6 +45,7 @@ public record NodeServices(
                 "proposals on this node", group.maxPendingProposals(), group.maxPendingBytes()),
             new RequestBounds("read barriers on this node", group.maxPendingReads(), 0),
             SpillStore.onHeap(),
+            new UnappliedBudget(group.maxUnappliedBytes()),
             limits.lagBudget,
             limits.backlogs,
             limits.elections,
@@ -90,6 +92,7 @@ public record NodeServices(
    * The bounds of all groups together.
    *
    * @param results holds events, outputs and answers until their receivers take them
+   * @param unapplied bounds the chosen values that wait for the machines
    * @param lagBudget bounds the votes of the groups in which the node lags
    * @param backlogs bounds the unanswered messages
    * @param tailShare returns how many bytes of chosen values each group may keep in memory for
@@ -99,6 +102,7 @@ public record NodeServices(
       RequestBounds proposals,
       RequestBounds reads,
       SpillStore results,
+      UnappliedBudget unapplied,
       LagBudget lagBudget,
       BacklogBudget backlogs,
       ElectionLimit elections,

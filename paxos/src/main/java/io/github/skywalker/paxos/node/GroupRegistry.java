@@ -8,6 +8,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
+import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.NodeServices;
@@ -32,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,9 @@ public final class GroupRegistry {
    */
   private static final int CALL_PERIODS = 6;
 
+  /** Up to this number of groups, the chosen values in memory have only the bound of one group. */
+  private static final int GROUPS_WITH_FULL_SHARES = 4;
+
   private final NodeOptions options;
   private final NodeServices services;
   private final NodeResources resources;
@@ -56,6 +61,7 @@ public final class GroupRegistry {
   private final Map<Integer, Group> open;
   private final ReplicaCheck replicaCheck;
   private final Consumer<Group> onProgress;
+  private final AtomicInteger groupsAtLastShrink = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The groups that were removed since the start. Their removal may not be in the log yet. */
@@ -214,10 +220,29 @@ public final class GroupRegistry {
     }
   }
 
+  /**
+   * Each group keeps chosen values within its share, which shrinks with each further group. An idle
+   * group notices that with a tick, which it gets whenever the number has doubled. Rule Q5.
+   */
+  private void shrinkTails() {
+    int count = open.size();
+    int before =
+        groupsAtLastShrink.getAndUpdate(
+            last -> hasDoubled(last, count) ? count : Math.min(last, count));
+    if (hasDoubled(before, count)) {
+      open.values().forEach(group -> group.groupLoop().post(new Event.Tick()));
+    }
+  }
+
+  private static boolean hasDoubled(int before, int count) {
+    return count >= 2 * Math.max(before, GROUPS_WITH_FULL_SHARES);
+  }
+
   /** Makes an opened group available to users. It answers them when it takes part. */
   private void add(Group group, GroupOptions its) {
     its.followed().forEach(node -> peers.network.know(node, AddressSource.SEEDS));
     group.view().membership().members().forEach(peers.network::know);
+    shrinkTails();
     open.put(group.id(), group);
     stored.remove(group.id());
     replicaCheck.opened(group.id());

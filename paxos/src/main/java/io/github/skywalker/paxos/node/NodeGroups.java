@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
@@ -161,6 +162,7 @@ public final class NodeGroups {
             isManaged),
         new RequestBounds("read barriers on this node", options.maxPendingReads(), 0, isManaged),
         resources.storage().results(),
+        new UnappliedBudget(options.maxUnappliedBytes()),
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),

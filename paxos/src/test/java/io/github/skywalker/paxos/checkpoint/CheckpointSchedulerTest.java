@@ -17,6 +17,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Callers;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.StoredResults;
+import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.core.ElectionLimit;
@@ -91,6 +92,7 @@ final class CheckpointSchedulerTest {
             options.machines(),
             new StoredResults(),
             SpillStore.onHeap(),
+            new UnappliedBudget(Long.MAX_VALUE),
             new FeedState(null),
             applyLoop::add,
             () -> 0,

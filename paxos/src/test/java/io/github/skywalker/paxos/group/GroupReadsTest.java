@@ -13,6 +13,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.StoredResults;
+import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
@@ -82,6 +83,7 @@ class GroupReadsTest {
           options.machines(),
           new StoredResults(),
           SpillStore.onHeap(),
+          new UnappliedBudget(Long.MAX_VALUE),
           new FeedState(null),
           machineTasks::add,
           () -> now,

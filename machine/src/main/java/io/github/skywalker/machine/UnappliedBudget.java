@@ -1,0 +1,39 @@
+package io.github.skywalker.machine;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory for the chosen values that wait for the machines of all groups of a node. A group
+ * holds no more than is still free, so a few slow groups leave room for the others. Rule Q4.
+ *
+ * <p>Thread: any.
+ */
+public final class UnappliedBudget {
+  private final AtomicLong freeBytes;
+
+  /** Creates a budget of which nothing is used. */
+  public UnappliedBudget(long maxBytes) {
+    this.freeBytes = new AtomicLong(maxBytes);
+  }
+
+  /** Returns the unused part, in bytes; 0 if the budget is used up or exceeded. */
+  long freeBytes() {
+    return Math.max(0, freeBytes.get());
+  }
+
+  /** The part of one group. */
+  final class Share {
+    private final AtomicLong bytes = new AtomicLong();
+
+    void take(long more) {
+      bytes.addAndGet(more);
+      freeBytes.addAndGet(-more);
+    }
+
+    /** Gives back some bytes, or all if the share has fewer. */
+    void giveBack(long most) {
+      long before = bytes.getAndAccumulate(most, (held, less) -> Math.max(0, held - less));
+      freeBytes.addAndGet(Math.min(before, most));
+    }
+  }
+}

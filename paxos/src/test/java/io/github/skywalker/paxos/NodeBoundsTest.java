@@ -1,0 +1,239 @@
+package io.github.skywalker.paxos;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.core.HeldInstances;
+import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The memory of a node does not grow with its clients and groups. Rules E11, O4, Q4, Q5. */
+@Tag("extended")
+@VirtualTime
+final class NodeBoundsTest {
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+
+  @BeforeEach
+  void create() throws IOException {
+    cluster = new ManagedCluster(directory, 3);
+    cluster.groupOptions = group -> group.balanceMaster(false);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private int createGroup(String name, String type) {
+    return cluster.catalog(0).createGroup(name, type, 3).join();
+  }
+
+  private Group replica(int place, int group) {
+    return TestBed.current().inside(cluster.node(place)).find(group);
+  }
+
+  private VirtualClient writeOnce(String group) {
+    VirtualClient client = VirtualClient.connect(cluster.address(0));
+    assertEquals(Status.OK, client.group(group).propose(new byte[1]).join().status());
+    return client;
+  }
+
+  private List<Integer> sessions(int group) {
+    return Stream.of(0, 1, 2).map(place -> replica(place, group).applier().sessions()).toList();
+  }
+
+  private static void pass(Duration time) {
+    TestBed.current().poll(time, time, () -> false);
+  }
+
+  private static void await(BooleanSupplier condition) {
+    assertTrue(TestBed.current().poll(ofMinutes(1), Duration.ofMillis(10), condition));
+  }
+
+  @Test
+  void closedClientsEndTheirSessionsWithoutFurtherInstances() throws IOException {
+    cluster.startFirst(3);
+    int group = createGroup("jobs", ManagedCluster.TYPE);
+    writeOnce("jobs").close();
+    pass(ofSeconds(1));
+    long before = replica(0, group).view().chosenUpTo();
+
+    for (int job = 0; job < 50; job++) {
+      writeOnce("jobs").close();
+    }
+    pass(ofSeconds(1));
+
+    assertEquals(List.of(1, 1, 1), sessions(group), "the last end waits for a proposal");
+    assertEquals(before + 2 * 50, replica(0, group).view().chosenUpTo());
+  }
+
+  @Test
+  void manyClientsThatCloseTogetherShareTheirInstances() throws IOException {
+    cluster.managedOptions = managed -> managed.maxClients(100);
+    cluster.startFirst(3);
+    int group = createGroup("jobs", ManagedCluster.TYPE);
+    List<VirtualClient> clients = Stream.generate(() -> writeOnce("jobs")).limit(70).toList();
+    pass(ofSeconds(1));
+    long before = replica(0, group).view().chosenUpTo();
+
+    clients.forEach(VirtualClient::close);
+    pass(ofSeconds(1));
+
+    assertEquals(List.of(6, 6, 6), sessions(group));
+    assertEquals(before + 1, replica(0, group).view().chosenUpTo());
+  }
+
+  @Test
+  void anIdleGroupEndsAllSessionsWithOneValueAlsoAfterARestart() throws IOException {
+    cluster.managedOptions = managed -> managed.maxClients(100);
+    cluster.startFirst(3);
+    int group = createGroup("jobs", ManagedCluster.TYPE);
+    List<VirtualClient> silent = Stream.generate(() -> writeOnce("jobs")).limit(20).toList();
+    for (int place = 0; place < 3; place++) {
+      cluster.stop(place);
+      cluster.start(place).ready().join();
+    }
+    pass(ofMinutes(8));
+    assertEquals(List.of(20, 20, 20), sessions(group));
+    long before = replica(0, group).view().chosenUpTo();
+
+    pass(ofMinutes(3));
+    assertEquals(List.of(0, 0, 0), sessions(group));
+    long after = replica(0, group).view().chosenUpTo();
+    assertTrue(after <= before + 2, "one value for the first session, and one for all others");
+    pass(ofMinutes(11));
+    assertEquals(after, replica(0, group).view().chosenUpTo());
+
+    assertEquals(Status.OK, silent.get(0).group("jobs").propose(new byte[1]).join().status());
+    silent.forEach(VirtualClient::close);
+  }
+
+  @Test
+  void slowMachinesOfManyGroupsKeepTheBoundOfTheirNode() throws IOException {
+    int bound = 256 << 10;
+    int valueBytes = 32 << 10;
+    cluster.nodeOptions = node -> node.maxUnappliedBytes(bound);
+    cluster.managedOptions =
+        managed -> managed.groupType("slow", group -> group.machine(NodeBoundsTest::work));
+    cluster.startFirst(3);
+    List<Integer> groups =
+        IntStream.range(0, 40).mapToObj(i -> createGroup("g" + i, "slow")).toList();
+    cluster.awaitSettled(0, layout -> true);
+    pass(ofSeconds(1));
+    List<Status> results = new ArrayList<>();
+    long[] most = new long[2];
+
+    try (VirtualClient client = VirtualClient.connect(ofMinutes(1), cluster.address(0))) {
+      for (int i = 0; i < 4 * groups.size(); i++) {
+        var unused =
+            client
+                .group("g" + i % groups.size())
+                .propose(new byte[valueBytes])
+                .thenAccept(result -> results.add(result.status()));
+      }
+      await(
+          () -> {
+            List<Applier> all = groups.stream().map(id -> replica(0, id).applier()).toList();
+            most[0] = Math.max(most[0], all.stream().mapToLong(Applier::heldBytes).sum());
+            most[1] = Math.max(most[1], all.stream().mapToLong(Applier::unappliedBytes).sum());
+            return results.size() == 4 * groups.size();
+          });
+    }
+
+    assertEquals(List.of(Status.OK), results.stream().distinct().toList());
+    assertTrue(most[1] > 8L * bound, most[1] + " bytes were not applied");
+    assertTrue(most[0] <= bound + 5 * valueBytes, most[0] + " bytes were held");
+  }
+
+  @Test
+  void idleGroupsGiveUpTheirChosenValuesForLaterGroups() throws IOException {
+    Map<Integer, Replica> replicas = new HashMap<>();
+    cluster.worlds.put(0, new HookedWorld());
+    cluster.probe =
+        new Probe() {
+          @Override
+          public void recovered(int group, Replica replica) {
+            replicas.put(group, replica);
+          }
+        };
+    cluster.managedOptions =
+        managed -> managed.groupType("empty", group -> group.machine(command -> null));
+    cluster.startFirst(3);
+    int early = createGroup("early", "empty");
+    for (int i = 0; i < 3; i++) {
+      assertEquals(Status.OK, cluster.node(0).propose(early, new byte[900_000]).join().status());
+    }
+    pass(ofSeconds(1));
+    long last = replicas.get(early).chosenUpTo();
+    assertTrue(HeldInstances.holdsChosen(replicas.get(early), last));
+
+    IntStream.range(0, 32).forEach(i -> createGroup("g" + i, "empty"));
+    pass(ofSeconds(1));
+
+    assertFalse(HeldInstances.holdsChosen(replicas.get(early), last));
+    assertEquals(Status.OK, cluster.node(0).propose(early, new byte[1]).join().status());
+  }
+
+  private static Object work(Execution command) {
+    VirtualBed.work(Duration.ofMillis(50));
+    return null;
+  }
+
+  @Test
+  void aWatchBeyondTheBoundOfItsNodeWaitsUntilOthersEnd() throws IOException {
+    cluster.nodeOptions = node -> node.maxPendingBytes(128 << 10);
+    cluster.groupOptions = group -> group.maxProposalBytes(1 << 10);
+    cluster.managedOptions =
+        managed ->
+            managed
+                .clientsMaySubscribe(true)
+                .maxClientValueBytes(1 << 10)
+                .groupType(
+                    EmittingList.TYPE,
+                    group -> group.machine(new EmittingList()).maxProposalBytes(1 << 10));
+    cluster.startFirst(3);
+    createGroup("a", EmittingList.TYPE);
+    writeOnce("a").close();
+    List<FeedEvent> received = new ArrayList<>();
+
+    try (VirtualClient late = VirtualClient.connect(cluster.address(0))) {
+      try (VirtualClient early = VirtualClient.connect(cluster.address(0))) {
+        for (int i = 0; i < 1_100; i++) {
+          var unused = early.feeds().group("a").listen(event -> {});
+        }
+        pass(ofSeconds(5));
+        var unused = late.feeds().group("a").fromOldest().listen(received::add);
+        pass(ofSeconds(5));
+        assertEquals(List.of(), received);
+      }
+      await(() -> received.size() == 1);
+    }
+  }
+}
