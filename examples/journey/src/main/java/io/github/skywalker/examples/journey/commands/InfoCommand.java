@@ -56,13 +56,16 @@ final class InfoCommand {
             "redis_version:7.0.15",
             "redis_mode:" + (isCluster ? "cluster" : "standalone"),
             "arch_bits:64"));
-    sections.put(
-        "Memory",
-        List.of(
-            "used_memory:" + usage.usedBytes(),
-            "used_memory_dataset:" + usage.usedBytes(),
-            "maxmemory:" + call.keys.settings().text(Setting.MAXMEMORY),
-            "maxmemory_policy:" + call.keys.settings().text(Setting.MAXMEMORY_POLICY)));
+    List<String> memory = new ArrayList<>();
+    memory.add("used_memory:" + usage.usedBytes());
+    memory.add("used_memory_dataset:" + usage.datasetBytes());
+    if (call.keys.scripts().isBounded()) { // A script can store the text.
+      memory.add("used_memory_scripts:" + usage.scripts().bytes());
+      memory.add("number_of_cached_scripts:" + usage.scripts().count());
+    }
+    memory.add("maxmemory:" + call.keys.settings().text(Setting.MAXMEMORY));
+    memory.add("maxmemory_policy:" + call.keys.settings().text(Setting.MAXMEMORY_POLICY));
+    sections.put("Memory", memory);
     sections.put("Persistence", List.of("loading:0"));
     sections.put("Replication", List.of("role:master", "connected_slaves:0"));
     sections.put("Cluster", List.of("cluster_enabled:" + (isCluster ? 1 : 0)));

@@ -86,11 +86,12 @@ final class ScriptCommands {
     call.require(
         count <= call.size() - 3, "ERR Number of keys can't be greater than number of args");
     call.require(count >= 0, "ERR Number of keys can't be negative");
-    String sha = hasSha ? call.option(1) : load(call.words[1]);
+    String sha = hasSha ? call.option(1) : cache(call.words[1]);
     call.requireWithinLimit(
         !exhausted.contains(sha),
         "ERR the script was not run, because it has just exceeded a limit");
     Script script = find(sha);
+    keys.scripts().use(sha);
     boolean isReadOnly = script.isReadOnly() || call.command.name().endsWith("_ro");
     Host host = new Host(call, isReadOnly);
     int database = keys.database();
@@ -125,14 +126,38 @@ final class ScriptCommands {
     }
   }
 
-  private String load(byte[] source) {
-    DataLimits.check("script", source.length, DataLimits.SCRIPT_BYTES);
-    String sha = Script.sha(source);
-    if (compiled.getIfPresent(sha) == null) {
-      compiled.put(sha, new Script(source, version));
-      keys.scripts().add(sha, source);
+  /** Stores the script of EVAL, and returns its SHA-1. */
+  private String cache(byte[] source) {
+    String sha = shaOf(source);
+    if (compile(sha, source)) {
+      String displaced = keys.scripts().cache(sha, source);
+      if (displaced != null) {
+        compiled.invalidate(displaced);
+      }
     }
     return sha;
+  }
+
+  /** Stores the script of SCRIPT LOAD, and returns its SHA-1. */
+  private String load(byte[] source) {
+    String sha = shaOf(source);
+    var unused = compile(sha, source);
+    keys.scripts().load(sha, source);
+    return sha;
+  }
+
+  private static String shaOf(byte[] source) {
+    DataLimits.check("script", source.length, DataLimits.SCRIPT_BYTES);
+    return Script.sha(source);
+  }
+
+  /** Returns false if the script was compiled before, and so is stored. */
+  private boolean compile(String sha, byte[] source) {
+    boolean isNew = compiled.getIfPresent(sha) == null;
+    if (isNew) {
+      compiled.put(sha, new Script(source, version));
+    }
+    return isNew;
   }
 
   private Script find(String sha) {

@@ -69,14 +69,14 @@ public final class Eviction {
   }
 
   private boolean isOverLimit() {
-    return databases.settings.maxBytes != 0 && databases.bytes > limit();
+    return databases.settings.maxBytes != 0 && keys.usedBytes() > limit();
   }
 
   boolean isNeeded() {
     EvictionPolicy policy = databases.settings.policy;
     return isOverLimit()
         && policy != EvictionPolicy.NOEVICTION
-        && (!policy.isVolatile() || keys.state.expiringKeys > 0)
+        && (policy.isVolatile() ? keys.state.expiringKeys : keys.state.keys) > 0
         && keys.distribution() != Distribution.MOVING;
   }
 
@@ -95,7 +95,7 @@ public final class Eviction {
         Math.min(Math.max(1, sample.size() / 4), Math.max(1, SAMPLE_KEYS / 4 / used.size()));
     long goal = limit() - Math.min(limit() / 128, RESERVE_BYTES);
     for (Candidate next : sample.subList(0, count)) {
-      if (databases.bytes > goal) {
+      if (keys.usedBytes() > goal) {
         evict(next);
       }
     }

@@ -12,10 +12,24 @@ public record GroupFacts(Map<String, String> notes, Settings settings, Usage usa
 
   /** The facts of a new group. */
   public static final GroupFacts NONE =
-      new GroupFacts(Map.of(), Settings.DEFAULT, new Usage(0, false, 0, List.of()));
+      new GroupFacts(
+          Map.of(), Settings.DEFAULT, new Usage(0, false, 0, List.of(), Usage.Scripts.NONE));
 
   public static GroupFacts of(Keyspace.Summary summary) {
     return new GroupFacts(summary.notes(), summary.settings(), summary.usage());
+  }
+
+  /** Returns the same facts with those of the scripts, which {@link #writeTo} omits. */
+  public GroupFacts with(Usage.Scripts scripts) {
+    return new GroupFacts(
+        notes,
+        settings,
+        new Usage(
+            usage.usedBytes(),
+            usage.needsEviction(),
+            usage.evictedKeys(),
+            usage.databases(),
+            scripts));
   }
 
   public void writeTo(ByteArrayDataOutput out) {
@@ -47,7 +61,7 @@ public record GroupFacts(Map<String, String> notes, Settings settings, Usage usa
         new GroupFacts(
             notes,
             Settings.read(in),
-            new Usage(in.readLong(), in.readBoolean(), in.readLong(), counts));
+            new Usage(in.readLong(), in.readBoolean(), in.readLong(), counts, Usage.Scripts.NONE));
     for (int left = in.readByte(); left > 0; left--) {
       counts.add(new Usage.Count(in.readByte(), in.readLong(), in.readLong()));
     }

@@ -106,11 +106,17 @@ public final class Keyspace {
         state.notes,
         settings(),
         new Usage(
-            databases.bytes,
+            usedBytes(),
             new Eviction(this).isNeeded(),
             databases.evictedKeys,
-            databases.counts()),
+            databases.counts(),
+            scripts.totals()),
         state.slots);
+  }
+
+  /** Returns the size that counts for {@code maxmemory}. */
+  long usedBytes() {
+    return databases.bytes + scripts.totals().bytes();
   }
 
   public Distribution distribution() {
@@ -559,6 +565,9 @@ public final class Keyspace {
     Map<String, String> notes = new HashMap<>(state.notes);
     notes.put(name, value);
     state.notes = Map.copyOf(notes);
+    if (name.equals(StoredScripts.NOTE)) {
+      scripts.beginBounds();
+    }
   }
 
   void removeNote(String name) {

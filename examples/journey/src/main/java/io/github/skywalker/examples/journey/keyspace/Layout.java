@@ -35,11 +35,17 @@ public final class Layout {
   /** A {@link KeyEntry}. Its {@link #position} and its key follow. */
   static final byte ENTRY = 'k';
 
+  /** The number and the size of the {@link StoredScripts}. */
+  static final byte SCRIPT_TOTALS = 'l';
+
   /** The {@link GroupMetadata}. */
   static final byte STATE = 'm';
 
   /** The state of the {@link Databases}. */
   static final byte DATABASES = 'o';
+
+  /** The number of the last use of a script that only EVAL has brought. Its SHA-1 follows. */
+  static final byte SCRIPT_USE = 'q';
 
   /** The reply of one of the {@link WaitingMoves}. Its ticket follows. */
   static final byte MOVE_REPLY = 'r';

@@ -81,8 +81,8 @@ public final class Savepoint {
       keys.cache.forgetChanged();
       keys.parts.undo();
       keys.removals.undo();
-      keys.scripts().forgetKnown();
       records.undo();
+      keys.scripts().reload();
     }
     messages.clear();
     expiredKeys = 0;

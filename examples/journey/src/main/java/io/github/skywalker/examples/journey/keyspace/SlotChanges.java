@@ -263,7 +263,7 @@ public final class SlotChanges {
 
       @Override
       public void script(byte[] sha, byte[] text) {
-        keys.scripts().add(Bytes.text(sha), text);
+        keys.scripts().load(Bytes.text(sha), text);
       }
 
       @Override

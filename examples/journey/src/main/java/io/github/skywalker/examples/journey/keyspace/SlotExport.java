@@ -242,7 +242,8 @@ public final class SlotExport implements Records.Observer {
             Layout.end(Layout.SCRIPT),
             row -> {
               byte[] sha = Arrays.copyOfRange(row.key(), 1, row.key().length);
-              if (sentScripts.add(Bytes.text(sha))) {
+              // A script of EVAL would stay in the target for ever. Its clients send it again.
+              if (!keys.scripts().isCached(Bytes.text(sha)) && sentScripts.add(Bytes.text(sha))) {
                 use(sha, row.value());
                 to.script(sha, row.value());
               }

@@ -7,6 +7,7 @@ import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.keyspace.Usage;
 import java.io.ByteArrayInputStream;
 import java.util.EnumSet;
 import java.util.Set;
@@ -66,11 +67,14 @@ public record ReplicaStatus(
     SlotState slots = database.summary().slots();
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     out.writeLong(database.executedUpTo());
-    GroupFacts.of(database.summary()).writeTo(out);
+    GroupFacts facts = GroupFacts.of(database.summary());
+    facts.writeTo(out);
     Encoding.writeState(out, slots != null && slots.version() > knownVersion ? slots : null);
     events.since(delivered, kinds, server).writeTo(out);
     out.writeLong(events.position());
     out.writeLong(events.lastMessage());
+    out.writeLong(facts.usage().scripts().count());
+    out.writeLong(facts.usage().scripts().bytes());
     return out.toByteArray();
   }
 
@@ -84,6 +88,9 @@ public record ReplicaStatus(
     boolean hasEnded = rest.available() == 0; // The answer of release 0.3.0 ends here.
     long position = hasEnded ? events.upTo() : in.readLong();
     long lastMessage = hasEnded ? position : in.readLong();
+    if (rest.available() > 0) { // The answer of release 0.6.0 ends before.
+      facts = facts.with(new Usage.Scripts(in.readLong(), in.readLong()));
+    }
     return new ReplicaStatus(
         instance, facts, slots, events, position, lastMessage, answer.position());
   }

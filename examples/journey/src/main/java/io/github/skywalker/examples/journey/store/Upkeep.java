@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
+import io.github.skywalker.examples.journey.keyspace.StoredScripts;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -185,6 +186,7 @@ public final class Upkeep implements AutoCloseable {
     OptionalLong offered =
         node.formats().enabled() >= ScriptMemory.FORMAT ? scriptBytes.get() : OptionalLong.empty();
     String limit = offered.isPresent() ? Long.toString(offered.getAsLong()) : null;
+    boolean boundsScripts = node.formats().enabled() >= StoredScripts.FORMAT;
     boolean hasMore = false;
     for (Map.Entry<Integer, Database> each : hosted.entrySet()) {
       int group = each.getKey();
@@ -202,6 +204,14 @@ public final class Upkeep implements AutoCloseable {
           && database.isUsable()
           && leads.test(group)) {
         byte[] note = Maintenance.note(ScriptMemory.LIMIT_NOTE, limit);
+        results.add(propose(group, note).thenApply(after -> false));
+      }
+      if (boundsScripts
+          && summary.limits() != DataLimits.FORMAT_2
+          && !summary.notes().containsKey(StoredScripts.NOTE)
+          && database.isUsable()
+          && leads.test(group)) {
+        byte[] note = Maintenance.note(StoredScripts.NOTE, "");
         results.add(propose(group, note).thenApply(after -> false));
       }
       if (summary.usage().needsEviction() && leads.test(group)) {

@@ -150,7 +150,9 @@ public final class ServerCommands {
     Settings settings = groups.settings();
     List<String> lines = new ArrayList<>();
     lines.add("used_memory:" + total(Usage::usedBytes));
-    lines.add("used_memory_dataset:" + total(Usage::usedBytes));
+    lines.add("used_memory_dataset:" + total(Usage::datasetBytes));
+    lines.add("used_memory_scripts:" + total(usage -> usage.scripts().bytes()));
+    lines.add("number_of_cached_scripts:" + total(usage -> usage.scripts().count()));
     lines.addAll(ProcessUsage.describeMemory());
     lines.add("mem_clients_normal:" + clients.bufferBytes());
     lines.add("maxmemory:" + settings.text(Setting.MAXMEMORY));
