@@ -19,8 +19,9 @@ public interface GroupType {
   /**
    * Deletes the files of a group that has left this node. No call, snapshot or digest of its
    * machines is in progress any more. The node has closed each {@link CloseableMachine}; close
-   * other machines here. The call is repeated at each start of the node, and can name a group that
-   * has another type or was never on this node. Thread: as for {@link #configure}.
+   * other machines here. The call can name a group that has another type or was never on this node.
+   * It is repeated at each start of the node, unless the group is deleted, and the node has run for
+   * two minutes after a call that has returned. Thread: as for {@link #configure}.
    *
    * @param group the id of the group
    * @throws Exception if that fails. The node logs it.

@@ -506,6 +506,13 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public void forget(int group) {
+    if (damageOf(group) == null) {
+      index.forget(group);
+    }
+  }
+
+  @Override
   public SortedSet<Integer> groups() {
     return index.groups();
   }

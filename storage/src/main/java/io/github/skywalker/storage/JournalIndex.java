@@ -184,8 +184,33 @@ final class JournalIndex {
 
   /** Removes the oldest segment, which no longer contains a needed record. */
   synchronized void retireOldest() {
+    int[] ofOldest = sealed[0].groups();
     sealed[0].retire();
     sealed = Arrays.copyOfRange(sealed, 1, sealed.length);
+    for (int group : ofOldest) {
+      removeIfUnused(group);
+    }
+  }
+
+  /** See {@link LogStore#forget}. */
+  synchronized void forget(int group) {
+    GroupIndex groupIndex = groups.get(group);
+    if (groupIndex != null && groupIndex.last == 0 && groupIndex.cleanedUpTo == 0) {
+      groupIndex.state = null;
+      groupIndex.isForgotten = true;
+    }
+  }
+
+  private void removeIfUnused(int group) {
+    GroupIndex groupIndex = groups.get(group);
+    if (groupIndex != null
+        && groupIndex.isForgotten
+        && groupIndex.isEmpty()
+        && groupIndex.openSegment == null
+        && Arrays.stream(sealed).allMatch(segment -> segment.find(group) < 0)) {
+      groups.remove(group);
+      recent[group & (RECENT_GROUPS - 1)] = null;
+    }
   }
 
   synchronized SortedSet<Integer> groups() {

@@ -77,6 +77,12 @@ public interface LogStore extends Closeable {
    */
   default void noteLoss(long lastBatch) throws IOException {}
 
+  /**
+   * Gives up the state of a group that has no values and no damage, so that it is not copied when
+   * its segment is freed. Until then, a start finds the state again.
+   */
+  default void forget(int group) {}
+
   /** Returns the groups with a record in the log. */
   SortedSet<Integer> groups();
 

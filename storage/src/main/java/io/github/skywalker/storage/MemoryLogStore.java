@@ -27,6 +27,13 @@ public final class MemoryLogStore implements LogStore {
   public void sync() {}
 
   @Override
+  public synchronized void forget(int group) {
+    if (last(group) == 0 && cleanedUpTo(group) == 0) {
+      groups.remove(group);
+    }
+  }
+
+  @Override
   public synchronized SortedSet<Integer> groups() {
     SortedSet<Integer> present = new TreeSet<>();
     groups.forEach(

@@ -309,6 +309,29 @@ class JournalTest {
   }
 
   @Test
+  void aForgottenStateEndsWithItsSegment() throws IOException {
+    Journal journal = fixture.open();
+    write(journal, state(7, "alive"), value(7, 1, "gone"), state(8, "idle"), value(8, 1, "mine"));
+    write(journal, state(7, "removed"), drop(7));
+    journal.forget(7);
+    journal.forget(8); // Has no effect, since the group has a value.
+    assertNull(journal.state(7));
+
+    journal = fixture.crashAndOpen();
+    assertEquals("removed", text(journal.state(7)));
+    journal.forget(7);
+    journal.forget(8);
+    for (int i = 1; i <= 1_000; i++) {
+      write(journal, value(0, i, "x".repeat(100)), clean(0, Math.max(0, i - 20)));
+      fixture.upkeep(journal);
+    }
+
+    journal = fixture.crashAndOpen();
+    assertEquals(Set.of(0, 8), journal.groups());
+    assertEquals("idle", text(journal.state(8)));
+  }
+
+  @Test
   void aGroupWithoutValuesInAnOldSegmentIsCopiedWithoutReadingAllOfIt() throws IOException {
     Journal journal = fixture.open();
     write(journal, state(7, "idle"));

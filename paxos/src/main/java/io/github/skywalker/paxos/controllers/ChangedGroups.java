@@ -41,8 +41,8 @@ public final class ChangedGroups {
     return new Subscription(this, name, () -> open, false, () -> "");
   }
 
-  WorkList add(Subscription subscription, IntPredicate hasWork, int slice) {
-    WorkList list = new WorkList(subscription, hasWork, slice, observer, clock);
+  WorkList add(Subscription subscription, IntPredicate hasWork, IntPredicate remembers, int slice) {
+    WorkList list = new WorkList(subscription, hasWork, remembers, slice, observer, clock);
     lists.add(list);
     return list;
   }
@@ -72,6 +72,15 @@ public final class ChangedGroups {
    */
   public void progressed(int group) {
     progress.add(group);
+  }
+
+  /**
+   * Drops the changes of groups that were deleted long ago. Only a list that nobody reads still has
+   * them, such as one of the master of the catalog on another node.
+   */
+  public void forget(IntPredicate isGone) {
+    progress.removeIf(isGone);
+    lists.forEach(list -> list.forget(isGone));
   }
 
   /** Reports to the observer that code outside the lists has looked at a group in a scan. */

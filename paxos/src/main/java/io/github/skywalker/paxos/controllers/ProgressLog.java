@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,11 @@ final class ProgressLog {
     if (entry != null) {
       unlink(entry);
     }
+  }
+
+  synchronized void removeIf(IntPredicate isGone) {
+    recent.removeIf(isGone::test);
+    entries.keySet().stream().filter(isGone::test).toList().forEach(this::remove);
   }
 
   /** Passes on the groups with progress after a position. Returns the next position. */

@@ -49,10 +49,11 @@ public final class Subscription {
    * Creates a list. Its first round examines all groups.
    *
    * @param hasWork has no effects. Each change that can make it true must be published, or be
-   *     passed to {@link WorkList#changed}.
+   *     passed to {@link WorkList#changed}. A list that has no round for a minute may miss the
+   *     deletion of a group.
    */
   public WorkList list(IntPredicate hasWork) {
-    return changes.add(this, hasWork, Integer.MAX_VALUE);
+    return changes.add(this, hasWork, group -> false, Integer.MAX_VALUE);
   }
 
   /** Creates a tally. Its first update reads all groups. */

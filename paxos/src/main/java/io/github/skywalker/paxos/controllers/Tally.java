@@ -41,7 +41,10 @@ public final class Tally<T> {
     this.sums = sums;
     this.outdated =
         subscription.changes.add(
-            subscription, id -> !Objects.equals(read.shareOf(id), shares.get(id)), slice);
+            subscription,
+            id -> !Objects.equals(read.shareOf(id), shares.get(id)),
+            shares::containsKey,
+            slice);
   }
 
   /** See {@link WorkList#changed}. Thread: any. */

@@ -33,6 +33,10 @@ public final class WorkList {
 
   private final Subscription subscription;
   private final IntPredicate hasWork;
+
+  /** Whether the controller has a share of a group, so that it must learn of the deletion. */
+  private final IntPredicate remembers;
+
   private final ChangedGroups.Observer observer;
   private final LongSupplier clock;
 
@@ -60,12 +64,14 @@ public final class WorkList {
   WorkList(
       Subscription subscription,
       IntPredicate hasWork,
+      IntPredicate remembers,
       int slice,
       ChangedGroups.Observer observer,
       LongSupplier clock) {
     this.slice = slice;
     this.subscription = subscription;
     this.hasWork = hasWork;
+    this.remembers = remembers;
     this.observer = observer;
     this.clock = clock;
   }
@@ -78,6 +84,11 @@ public final class WorkList {
   /** Notes an event that can cause work in any group. */
   public void allChanged() {
     changed.addAll(subscription.all.get());
+  }
+
+  /** See {@link ChangedGroups#forget}. */
+  synchronized void forget(IntPredicate isGone) {
+    changed.removeIf(group -> isGone.test(group) && !remembers.test(group));
   }
 
   /** Begins a round, and returns the groups with work. */

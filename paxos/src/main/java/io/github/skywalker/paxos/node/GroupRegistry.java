@@ -64,7 +64,7 @@ public final class GroupRegistry {
   private final AtomicInteger groupsAtLastShrink = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** The groups that were removed since the start. Their removal may not be in the log yet. */
+  /** The static groups that were removed since the start, perhaps not in the log yet. */
   private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
 
   /** The groups in the log that are neither open nor completely removed. */
@@ -370,7 +370,9 @@ public final class GroupRegistry {
    * Takes a group that is being removed out of the table. Returns false if that was done before.
    */
   boolean forget(Group group) {
-    removed.add(group.id()); // Before the group is gone, so that it cannot be created in between.
+    if (options.managed().isEmpty() || group.id() < Catalog.GROUP) {
+      removed.add(group.id()); // Before the group is gone, so that it cannot be created in between.
+    }
     if (!open.remove(group.id(), group)) {
       return false;
     }

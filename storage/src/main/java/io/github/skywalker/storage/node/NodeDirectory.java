@@ -307,6 +307,11 @@ public final class NodeDirectory implements Closeable {
     return bytes == null ? 0 : NodeMeta.decode(bytes, file).nodeId();
   }
 
+  /** Returns the file with the ids of the managed groups that the node has forgotten. */
+  public DeletedGroupsFile deletedGroups() {
+    return new DeletedGroupsFile(disk, directory);
+  }
+
   /** Stores durably which managed cluster the node has joined. Rule J2. */
   public void noteCluster(byte[] description) throws IOException {
     if (disk != null) {

@@ -58,6 +58,7 @@ public final class LocalReplicas {
   private final WorkList unsettled;
   private final FormerReplicas former;
   private final ReplicaRemoval removal;
+  private final DeletedGroups deleted;
   private final TypeVersions versions;
   private final OpenFailures failures;
   private final FormerVotes votes;
@@ -113,6 +114,8 @@ public final class LocalReplicas {
     this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
+    this.deleted = new DeletedGroups(resources, tasks);
+    unchecked.removeIf(deleted::isForgotten);
     this.unsettled = view.subscribe("replicas").list(this::isUnsettled);
     groups.present().forEach(unsettled::changed);
   }
@@ -144,7 +147,21 @@ public final class LocalReplicas {
     }
     mover.retain(state.own(), ids);
     failures.forgetSettled();
+    deleted.check(state, () -> unfinished(ids), now);
     return Stream.concat(opening.stream(), ids.stream()).noneMatch(this::awaitsOpening);
+  }
+
+  /**
+   * Returns the groups of which this node may still have a replica or files.
+   *
+   * @param checked the groups of this round, which include all that have a step in progress
+   */
+  private Set<Integer> unfinished(Set<Integer> checked) {
+    Set<Integer> ids = new TreeSet<>(groups.present());
+    ids.addAll(checked);
+    ids.addAll(opening);
+    ids.addAll(removal.withFiles());
+    return ids;
   }
 
   /** Opens a group, if necessary as a follower, and keeps it until {@link #release}. Rule J13. */
@@ -166,6 +183,7 @@ public final class LocalReplicas {
   private boolean awaitsOpening(int id) {
     return view.local(id) == null
         && view.catalog().own().contains(id)
+        && !deleted.isForgotten(id)
         && !tasks.failures().containsKey(id);
   }
 
@@ -199,10 +217,16 @@ public final class LocalReplicas {
     boolean isDeleted = state.isDeleted(id) && groups.contains(id);
     // Read after the deletion, since a recovery adds its group first.
     CatalogGroup recovery = isDeleted ? state.recoveryOf(id) : null;
+    if (row != null && group == null && deleted.isForgotten(id)) {
+      // The copy of the catalog is old. A new replica would lack the promise of the former one.
+      tasks.settled(id);
+      return;
+    }
     if (recovery != null) {
       former.keep(id, recovery);
     } else if (isDeleted) {
       former.forget(id);
+      unopenable.remove(id);
       tasks.run(
           id,
           "Removing the replica of the former group",

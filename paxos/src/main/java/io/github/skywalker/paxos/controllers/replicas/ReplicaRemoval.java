@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.replicas;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
@@ -42,6 +43,9 @@ public final class ReplicaRemoval {
   /** The groups that have a directory. Thread: any. */
   private final SortedSet<Integer> kept = new ConcurrentSkipListSet<>();
 
+  /** The groups for which the last call of a type has failed. Thread: any. */
+  private final Set<Integer> uncleaned = new ConcurrentSkipListSet<>();
+
   private @Nullable Long listedAt;
 
   public ReplicaRemoval(NodeResources resources, HostedGroups groups) {
@@ -65,6 +69,11 @@ public final class ReplicaRemoval {
     kept.removeAll(released);
     kept.addAll(present);
     return released;
+  }
+
+  /** Returns the groups whose types may still have files, although their replicas are removed. */
+  Set<Integer> withFiles() {
+    return Sets.union(kept, uncleaned);
   }
 
   /** Whether a replica of a group is set aside. Thread: any. */
@@ -162,11 +171,13 @@ public final class ReplicaRemoval {
     if (keeps(group)) {
       return;
     }
+    uncleaned.remove(group);
     types.forEach(
         (name, type) -> {
           try {
             type.removed(group);
           } catch (Exception failed) {
+            uncleaned.add(group);
             log.error(
                 "Group {}: the type {} has failed to clean up after the removal.",
                 group,

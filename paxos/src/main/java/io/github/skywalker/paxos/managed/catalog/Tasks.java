@@ -31,6 +31,7 @@ public final class Tasks {
   static final int SIZES = -4;
   public static final int HOLDS = -5;
   public static final int ARRIVAL = -6;
+  public static final int FORGET = -7;
 
   /** Is longer than the time in which a command to the catalog fails. */
   private static final Duration SLOW = Duration.ofSeconds(30);
