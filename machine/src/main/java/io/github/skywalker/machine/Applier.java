@@ -370,6 +370,14 @@ public final class Applier {
     runner.keepForNextStart(outputs);
   }
 
+  /**
+   * Frees the results that the node keeps for repetitions in this group. Call it after {@link
+   * #close}, when no call of a machine runs and all captures are closed. Thread: any.
+   */
+  public void releaseResults() {
+    runner.pipeline().releaseResults();
+  }
+
   /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */
   public void covered(Caller caller) {
     queue.addTask(null, () -> runner.covered(caller, Verdict.EXECUTE));

@@ -203,6 +203,13 @@ final class CommandPipeline {
     requests.kept.load(kept);
   }
 
+  /** See {@link Applier#releaseResults}. */
+  void releaseResults() {
+    sessions.clear();
+    requests.kept.dropUpTo(Long.MAX_VALUE);
+    requests.clear();
+  }
+
   /** Captures the state of all machines and tables. */
   Capture capture(long instance) throws IOException {
     try {

@@ -192,6 +192,18 @@ final class RequestTable {
     return kept.encodeWith(rows);
   }
 
+  /** Forgets all requests, and frees their outputs. */
+  void clear() {
+    for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
+      var unused = dropOutput(row);
+    }
+    rows.clear();
+    ahead.clear();
+    forgottenAheadUpTo = 0;
+    forgottenUpTo = 0;
+    droppedUpTo = null;
+  }
+
   /* Checkpoints. */
 
   /** Returns a copy that can be written by another thread. */
@@ -293,14 +305,7 @@ final class RequestTable {
    * @throws IOException if the bytes are not an encoded table
    */
   byte[] restore(byte @Nullable [] encoded) throws IOException {
-    for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
-      var unused = dropOutput(row);
-    }
-    rows.clear();
-    ahead.clear();
-    forgottenAheadUpTo = 0;
-    forgottenUpTo = 0;
-    droppedUpTo = null;
+    clear();
     if (encoded == null) {
       return new byte[0];
     }

@@ -274,6 +274,11 @@ final class SessionTable {
 
   /* Checkpoints. */
 
+  /** Frees the sessions and their results, which count for the bounds of the node. */
+  void clear() {
+    sessions.endAll();
+  }
+
   /** Encodes the table for {@link #restore}. Returns no bytes if no session was ever opened. */
   byte[] encode() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
@@ -22,6 +23,7 @@ public final class ChangedGroups {
   private final Observer observer;
   private final LongSupplier clock;
   private final List<WorkList> lists = new CopyOnWriteArrayList<>();
+  private final List<Consumer<IntPredicate>> forgetters = new CopyOnWriteArrayList<>();
   private final NavigableSet<Integer> open = new ConcurrentSkipListSet<>();
 
   final ProgressLog progress = new ProgressLog();
@@ -81,6 +83,12 @@ public final class ChangedGroups {
   public void forget(IntPredicate isGone) {
     progress.removeIf(isGone);
     lists.forEach(list -> list.forget(isGone));
+    forgetters.forEach(each -> each.accept(isGone));
+  }
+
+  /** Adds a part of the node that {@link #forget} calls too. It may keep the condition. */
+  public void onForget(Consumer<IntPredicate> part) {
+    forgetters.add(part);
   }
 
   /** Reports to the observer that code outside the lists has looked at a group in a scan. */

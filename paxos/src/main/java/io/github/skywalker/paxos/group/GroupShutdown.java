@@ -12,6 +12,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -205,12 +206,26 @@ public final class GroupShutdown {
   private CompletableFuture<Void> stopMachines() {
     applier.abandon();
     return whenUnused(
-        () -> {
-          if (opensAgain && files != null) {
-            keepForNextStart(files.markers().keptOutputs());
-          }
-          applier.close();
-        });
+            () -> {
+              if (opensAgain && files != null) {
+                keepForNextStart(files.markers().keptOutputs());
+              }
+              applier.close();
+            })
+        .thenRun(this::releaseResults);
+  }
+
+  private void releaseResults() {
+    try {
+      if (!opensAgain) {
+        applier.releaseResults();
+      }
+    } catch (UncheckedIOException unreadable) {
+      log.warn(
+          "Group {}: its outputs stay until newer ones displace them: {}",
+          parts.id(),
+          unreadable.toString());
+    }
   }
 
   private void keepForNextStart(CheckedFile outputs) {

@@ -129,6 +129,7 @@ final class HeartbeatLoop {
     this.cannotOpen = cannotOpen;
     this.fetched = fetched;
     this.raiser = new VersionRaiser(resources.nodeId(), groups);
+    resources.changes().onForget(isGone -> loop.execute(() -> heartbeats.forgetEnded(isGone)));
   }
 
   /** Starts to send heartbeats. Thread: any. */

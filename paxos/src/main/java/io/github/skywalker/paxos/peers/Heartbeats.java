@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -352,6 +353,14 @@ public final class Heartbeats {
       int first = ended.iterator().next();
       ended.remove(first);
       forget(first);
+    }
+  }
+
+  /** Stops reporting the end of groups whose deletion the peers learn from the catalog. */
+  public void forgetEnded(IntPredicate isDeleted) {
+    for (int group : ended.stream().filter(isDeleted::test).toList()) {
+      ended.remove(group);
+      forget(group);
     }
   }
 

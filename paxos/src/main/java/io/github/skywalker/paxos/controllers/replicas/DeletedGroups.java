@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 
 /**
  * Lets a node forget the deleted groups whose removal it has finished: their marks in the log, and
- * their changes in the work lists. Only ranges of ids remain. Rule D10.
+ * their entries in the work lists and heartbeats. Only ranges of ids remain. Rule D10.
  *
  * <p>Thread: management loop.
  */
@@ -131,7 +131,7 @@ final class DeletedGroups {
   }
 
   /** Returns whether the log had a mark of one of the groups. */
-  private boolean forget(RangeSet<Integer> ids) {
+  private boolean forget(ImmutableRangeSet<Integer> ids) {
     LogStore store = resources.storage().log();
     List<Integer> marked = store.groups().stream().filter(ids::contains).toList();
     marked.forEach(store::forget);
