@@ -28,6 +28,7 @@ public final class Timeline implements Clock {
   private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
   private long sequences;
   private long hash;
+  private long skippedMillis;
   private long workNanos;
   private boolean isInEvent;
   private volatile Thread owner;
@@ -44,7 +45,12 @@ public final class Timeline implements Clock {
 
   @Override
   public long wallMillis() {
-    return FIRST_MILLIS + scheduler.now() / Scheduler.MILLIS;
+    return FIRST_MILLIS + skippedMillis + scheduler.now() / Scheduler.MILLIS;
+  }
+
+  /** Moves the time of day of all nodes and clients forwards. Timers are not affected. */
+  public void skipTimeOfDay(Duration time) {
+    skippedMillis += time.toMillis();
   }
 
   /** Returns a new sequence of random numbers. */
