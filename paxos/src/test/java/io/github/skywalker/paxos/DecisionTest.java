@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Status;
@@ -12,6 +13,7 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -225,6 +227,36 @@ final class DecisionTest {
 
       lab.await(1, State.DISPUTED);
       assertEquals(before + 12, lab.read(0));
+    }
+  }
+
+  @Test
+  void aMemberThatGetsNoCheckpointInADisputeCanBeNamedInASkip() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.write("x", 1);
+      lab.cluster.stop(1);
+      lab.write("x", 99);
+      lab.doubling.add(0);
+      lab.write("x", FaultyCounters.DIGEST_INSTANCES);
+      Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
+      lab.doubling.clear();
+      lab.throwing.addAll(List.of(0, 1, 2));
+      lab.cluster.node(2).group("g").propose("bad".getBytes(UTF_8)).join();
+      lab.await(0, State.WAITING);
+      lab.start(1);
+      lab.await(1, State.SERVING);
+
+      ClusterControl control = lab.cluster.node(2).control();
+      long instance = control.failedCommand(lab.group).join().instance();
+      ControlResult refusal = control.skipCommand(lab.group, instance, 1, Set.of()).join();
+      assertTrue(refusal.detail().contains("name them as down"), refusal.detail());
+      ControlResult skip =
+          control.skipCommand(lab.group, instance, 1, Set.of(lab.cluster.id(1))).join();
+      assertEquals(Status.OK, skip.status(), skip.detail());
+
+      lab.await(2, State.SERVING);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      lab.awaitCounts(110, 110, 110);
     }
   }
 

@@ -1,8 +1,12 @@
 package io.github.skywalker.testkit.sim.world;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.RelayedRequests;
 import io.github.skywalker.simulation.Scheduler;
 import java.util.HashMap;
 import java.util.List;
@@ -54,8 +58,24 @@ public final class IdleGroups {
       case HEARTBEAT, GRANT, CLUSTER_WANTED, CLUSTER_NEWS, UPGRADE, UPGRADE_ANSWER -> false;
       case LINK_PROBE, LINK_ECHO, BULK_MARK, BULK_RECEIPT -> false;
 
+      case REQUESTS ->
+          !message.getRequests().getRequestsList().stream().allMatch(IdleGroups::asksForNodes);
+      case REPLIES ->
+          !message.getReplies().getRepliesList().stream()
+              .allMatch(reply -> reply.getKind() == GroupReply.Kind.RUNNING_NODES);
       default -> true;
     };
+  }
+
+  /** An idle client keeps asking for the running nodes, and a node may relay that. Rule J6. */
+  private static boolean asksForNodes(GroupRequest request) {
+    try {
+      return request.getKind() == GroupRequest.Kind.RELAYED
+          && RelayedRequests.parseFrom(request.getValue()).getRequestsList().stream()
+              .allMatch(each -> each.getKind() == GroupRequest.Kind.NODES);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("Relayed requests cannot be parsed", e);
+    }
   }
 
   /**

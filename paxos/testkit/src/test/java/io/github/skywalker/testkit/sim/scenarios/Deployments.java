@@ -15,7 +15,6 @@ import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Swarm;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,9 +42,6 @@ final class Deployments implements Orchestrator.Application {
 
   /** The longest time for which a replica with a wrong state waits for a decision, in leases. */
   private static final int ABSENT_LEASES = 16;
-
-  /** Twice as many as by default, because disks and links are slower in relation to a lease. */
-  private static final int DRAIN_LEASES = 15;
 
   /** The time at the begin of each step in which commands may throw and digests may be wrong. */
   private static final int TROUBLED_LEASES = 8;
@@ -103,10 +99,7 @@ final class Deployments implements Orchestrator.Application {
   /** Adds the options of an ephemeral node, if the run has such nodes. */
   ManagedOptions.Builder configure(ManagedOptions.Builder options) {
     if (isEphemeral()) {
-      options
-          .ephemeral(true)
-          .join(NAME.toString())
-          .drainTimeout(Duration.ofNanos(DRAIN_LEASES * swarm.leaseNanos));
+      options.ephemeral(true).join(NAME.toString());
     }
     return options;
   }
