@@ -1,9 +1,12 @@
 package io.github.skywalker.examples.journey.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.script.Script;
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
@@ -169,6 +172,23 @@ class ThreeServersTest {
     RawClient publisher = connect(master);
     Conditions.await("the subscriber", () -> publisher.call("PUBLISH c 1").equals(":1"));
     assertEquals("*3 $7 message $1 c $1 1", subscriber.read());
+  }
+
+  @Test
+  void allServersDropTheOldestScriptsOfEval() throws Exception {
+    start(false);
+    RawClient client = connect(replica);
+    client.send("SCRIPT LOAD return\r\n");
+    client.expect("$40\r\n" + Script.sha("return".getBytes(UTF_8)) + "\r\n");
+    Conditions.await("the count", () -> client.info("number_of_cached_scripts") == 1);
+
+    client.repeat(600, 100, i -> List.of("EVAL", "return " + i, "0"));
+
+    RawClient other = connect(third);
+    Conditions.await("the bound", () -> other.info("number_of_cached_scripts") == 501);
+    assertEquals(other.info("used_memory"), other.info("used_memory_scripts"));
+    String first = Script.sha("return 0".getBytes(UTF_8));
+    assertTrue(other.call("EVALSHA " + first + " 0").startsWith("-NOSCRIPT"));
   }
 
   @Test
