@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the connections with one peer that stay open but carry nothing. TCP does not notice that
- * if a proxy acknowledges the bytes. Rules B1 to B3.
+ * if a proxy acknowledges the bytes. Rules B1, B2, B3.
  *
  * <p>The receiver judges the prompt lane, because only it can tell a silent connection from a slow
  * one: the answer to a heartbeat may wait behind a large message, whose bytes keep arriving.

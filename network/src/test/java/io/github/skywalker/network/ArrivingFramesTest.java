@@ -9,6 +9,9 @@ import io.github.skywalker.proto.GroupRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Rule Q10. */
@@ -16,6 +19,7 @@ final class ArrivingFramesTest {
   private static final int BOUND = 100_000;
 
   private final ArrivingFrames frames = new ArrivingFrames(BOUND);
+  private final List<Upload> uploads = new ArrayList<>();
 
   /** A client that has sent a frame without its last byte. */
   private final class Upload {
@@ -23,6 +27,7 @@ final class ArrivingFramesTest {
     private final ByteBuf frame;
 
     Upload(int bytes) {
+      uploads.add(this);
       FrameDecoder decoder = new FrameDecoder(1 << 20);
       channel.pipeline().addLast(frames.counterOf(decoder, channel::close), decoder);
       frame =
@@ -33,8 +38,16 @@ final class ArrivingFramesTest {
     }
 
     void finish() {
-      channel.writeInbound(frame);
-      assertNotNull(channel.readInbound());
+      channel.writeInbound(frame.retain());
+      assertNotNull(channel.inboundMessages().peek());
+    }
+  }
+
+  @AfterEach
+  void release() {
+    for (Upload each : uploads) {
+      each.channel.finishAndReleaseAll();
+      each.frame.release();
     }
   }
 

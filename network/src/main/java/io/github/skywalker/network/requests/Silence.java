@@ -3,7 +3,7 @@ package io.github.skywalker.network.requests;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The times after which a silent connection is tested and closed. Rules B1 to B4.
+ * The times after which a silent connection is tested and closed. Rules B1, B2, B3, B4.
  *
  * <p>They are counted in ticks of a timer, and not read from a clock. So a process that wakes up
  * from a pause first reads the bytes that have arrived meanwhile.
