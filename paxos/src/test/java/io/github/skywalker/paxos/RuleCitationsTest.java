@@ -108,7 +108,8 @@ class RuleCitationsTest {
             "machine",
             "network",
             "paxos",
-            "paxos/testkit")) {
+            "paxos/testkit",
+            "paxos/tool")) {
       files.addAll(filesIn(module + "/src", ".java"));
     }
     files.addAll(filesIn("paxos/testkit/src/test/resources/mutants", ".txt"));
