@@ -47,6 +47,11 @@ final class ControlPlaneTest {
     run("ledger");
   }
 
+  @Test
+  void aRolloutLeavesThePodsOfOtherStatefulSets() throws Exception {
+    run("zones");
+  }
+
   private void run(String name) throws Exception {
     String check = String.join(" ", ISOLATED) + " ip link add pods type bridge";
     assumeTrue(

@@ -46,6 +46,20 @@ final class Kubelet {
     }
   }
 
+  /** Reports each pod as ready at once, and ends each deleted one at once. */
+  void runWithoutContainers() throws IOException, InterruptedException {
+    while (true) {
+      for (Json pod : api.list("pods")) {
+        if (pod.has("metadata.deletionTimestamp")) {
+          new PodWorker(api, pod, 1, directory).reportEnd();
+        } else if (pod.has("spec.nodeName") && !pod.text("status.phase").equals("Running")) {
+          new PodWorker(api, pod, 1, directory).report(true);
+        }
+      }
+      Thread.sleep(300);
+    }
+  }
+
   private synchronized void update(Json pod) {
     PodWorker worker = workers.get(pod.text("metadata.uid"));
     if (worker == null) {

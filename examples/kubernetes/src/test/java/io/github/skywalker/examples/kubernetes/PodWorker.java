@@ -50,6 +50,10 @@ final class PodWorker {
         process.waitFor(pod.number("spec.terminationGracePeriodSeconds"), SECONDS),
         "The grace period is over: " + log);
     Container.disconnect(number);
+    reportEnd();
+  }
+
+  void reportEnd() throws IOException, InterruptedException {
     api.send(
         "DELETE",
         "pods/" + pod.name(),
@@ -87,7 +91,7 @@ final class PodWorker {
         .sum();
   }
 
-  private void report(boolean isReady) throws IOException, InterruptedException {
+  void report(boolean isReady) throws IOException, InterruptedException {
     Scenario.note(
         pod.name() + " on " + pod.text("spec.nodeName") + (isReady ? " is ready" : " is unready"));
     api.send(

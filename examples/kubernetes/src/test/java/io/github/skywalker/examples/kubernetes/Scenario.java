@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 
@@ -50,7 +52,6 @@ final class Scenario {
     Container.createNetwork();
     this.api = new ControlPlane(programs, directory.resolve("control"));
     this.kubelet = new Kubelet(api, directory.resolve("pods"));
-    inBackground(kubelet::run);
     addHost("control", "d", 4);
     api.kubectl("taint node control node-role.kubernetes.io/control-plane:NoSchedule");
     addHost("a1", "a", 32); // The scheduler prefers the emptiest host.
@@ -75,6 +76,7 @@ final class Scenario {
             case "statefulset" ->
                 new Scenario(programs, directory, "reports", "reports-peers").statefulSet();
             case "ledger" -> new Scenario(programs, directory, "ledger", "ledger").ledger();
+            case "zones" -> new Scenario(programs, directory, "ledger", "ledger").zones();
             default -> throw new IllegalArgumentException(arguments[0]);
           }
           Runtime.getRuntime().halt(0);
@@ -131,7 +133,7 @@ final class Scenario {
     drain(host);
     List<String> others = List.of(uidOf("reports-1"), uidOf("reports-2"));
     api.kubectl("set image statefulset/reports reports=reports:next");
-    Process roll = startRoll();
+    Process roll = startRoll(app);
     await("the metric of the alert ReplicasMissing").until(() -> lacksReplicas("reports-1"));
     await("two running pods while the third has no host")
         .during(Duration.ofSeconds(8))
@@ -150,6 +152,7 @@ final class Scenario {
   }
 
   private void ledger() throws Exception {
+    inBackground(kubelet::run);
     api.kubectl("apply -f " + EXAMPLES.resolve("ledger/kubernetes.yaml"));
     await("skywalker init")
         .untilAsserted(() -> skywalker("init --admin=ledger-0.ledger.shop.svc:9001"));
@@ -163,7 +166,7 @@ final class Scenario {
     Load load = Load.onLedger("ledger:7501", "acme", "globex");
 
     api.kubectl("set image statefulset/ledger node=ledger:next");
-    awaitRoll(startRoll(), 6);
+    awaitRoll(startRoll(app), 6);
     load.continuesAfter("the rollout");
 
     addHost("b2", "b", 4);
@@ -175,8 +178,44 @@ final class Scenario {
     load.continuesAfter("the scaling");
   }
 
+  /** The ledger with one StatefulSet for each zone. All pods have the same label. */
+  private void zones() throws Exception {
+    inBackground(kubelet::runWithoutContainers);
+    String manifest = Files.readString(EXAMPLES.resolve("ledger/kubernetes.yaml"));
+    int start = manifest.lastIndexOf("---\n");
+    api.apply(manifest.substring(0, start));
+    for (String zone : ZONES) {
+      api.apply(
+          manifest
+              .substring(start)
+              .replace("  name: ledger\n", "  name: ledger-" + zone + "\n")
+              .replace("replicas: 6", "replicas: 2")
+              .replace("--zone=$(ZONE)", "--zone=" + zone)
+              .replaceFirst(
+                  "(?s)topologySpreadConstraints:.*?(?=\n +containers:)",
+                  "nodeSelector: {topology.kubernetes.io/zone: " + zone + "}"));
+    }
+    awaitPods(6);
+    List<String> others = List.of("ledger-b-0", "ledger-b-1", "ledger-c-0", "ledger-c-1");
+    Map<String, String> uids = new TreeMap<>();
+    for (String pod : others) {
+      uids.put(pod, uidOf(pod));
+    }
+
+    api.kubectl("set image statefulset/ledger-a node=ledger:next");
+    Process roll = startRoll("ledger-a");
+    do {
+      for (Json pod : pods()) {
+        String uid = pod.text("metadata.uid");
+        assertEquals(uids.getOrDefault(pod.name(), uid), uid, pod.name() + " was replaced");
+      }
+    } while (!roll.waitFor(500, TimeUnit.MILLISECONDS));
+    awaitRoll(roll, 2);
+  }
+
   /** Applies a manifest with one addition: the nodes accept the client of the test. */
   private Load startReports(String kind) throws Exception {
+    inBackground(kubelet::run);
     api.kubectl("apply -f " + EXAMPLES.resolve("reports/store.yaml"));
     String variable = "            - { name: SKYWALKER_JOIN,";
     api.apply(
@@ -216,8 +255,8 @@ final class Scenario {
     api.kubectl("drain " + host + " --delete-emptydir-data --timeout=" + PATIENCE_SECONDS + "s");
   }
 
-  private Process startRoll() throws IOException {
-    return api.command(EXAMPLES.resolve("kubernetes/roll") + " " + app).inheritIO().start();
+  private Process startRoll(String name) throws IOException {
+    return api.command(EXAMPLES.resolve("kubernetes/roll") + " " + name).inheritIO().start();
   }
 
   private void awaitRoll(Process roll, int replicas) throws Exception {
