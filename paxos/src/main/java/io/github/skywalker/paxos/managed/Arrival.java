@@ -229,6 +229,11 @@ final class Arrival {
     return !isGone(node, row) && !view.hasFailed(node, row.getId());
   }
 
+  /** A member that is only silent may have the state for which the others wait. */
+  private boolean mayBringState(Copy copy, CatalogGroup row) {
+    return copy.condition() == StateCondition.UNKNOWN && mayReturn(copy.node(), row);
+  }
+
   /**
    * Whether a group can get no member without a recovery, so that it must not keep the node out of
    * service. A group that waits at a command can be moved, and the next stop would destroy it.
@@ -239,7 +244,7 @@ final class Arrival {
         copies.stream().filter(copy -> copy.votes() || mayReturn(copy.node(), row)).count();
     boolean hasNoState =
         copies.stream().anyMatch(copy -> copy.condition() == StateCondition.FAULTY)
-            && copies.stream().noneMatch(Copy::mayBeRight);
+            && copies.stream().noneMatch(copy -> copy.mayBeRight() || mayBringState(copy, row));
     return 2 * mayVote <= copies.size() || hasNoState || FailedMembers.isGivenUp(row);
   }
 }

@@ -158,6 +158,9 @@ final class GroupHandlers {
       transfers.received(group, node, message);
       return;
     }
+    if (dropsRepairForLog(group, node)) {
+      return;
+    }
     Runnable inOrder =
         () -> {
           news.run();
@@ -167,11 +170,7 @@ final class GroupHandlers {
   }
 
   private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
-    // A survey can make the replica write. But it also precedes the deletion of a state that has
-    // filled the disk. Rules Q3, H5.
-    boolean mayFreeSpace =
-        resources.writer().lackOfSpace() != null && group.applier().storesOwnState();
-    if (!mayFreeSpace && dropsForLog(node)) {
+    if (dropsRepairForLog(group, node)) {
       return;
     }
     Mailbox mailbox = resources.loops().mailboxOf(group.id());
@@ -202,6 +201,16 @@ final class GroupHandlers {
     } else {
       mailbox.offer(node, cost, step);
     }
+  }
+
+  /**
+   * A survey, or an offer with a decision, can make the replica write. But both also precede the
+   * deletion of a state that has filled the disk. Rules Q3, H5.
+   */
+  private boolean dropsRepairForLog(Group group, int node) {
+    boolean mayFreeSpace =
+        resources.writer().lackOfSpace() != null && group.applier().storesOwnState();
+    return !mayFreeSpace && dropsForLog(node);
   }
 
   /** Refuses a message that may cause a write if too many bytes wait for the log. Rule Q3. */

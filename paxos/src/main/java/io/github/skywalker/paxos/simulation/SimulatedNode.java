@@ -132,6 +132,11 @@ public final class SimulatedNode {
     return node.resources().writer().waitingBytes();
   }
 
+  /** Returns whether the log waits for space on the disk. */
+  public boolean lacksSpace() {
+    return node.resources().writer().lackOfSpace() != null;
+  }
+
   /** Begins to close the node, and does not wait. */
   public CompletableFuture<Void> close() {
     return node.shutdown().begin();

@@ -155,7 +155,10 @@ public final class Bounds {
 
   /** Checks the bytes that wait for the log when a group handles a message of a peer. */
   void heard(SimulatedNode node, Envelope message) {
-    if (node.unwrittenBytes() > swarm.maxIncoming) {
+    boolean isOfRepair =
+        message.hasMachinesAsked() || message.hasMachinesTold() || message.hasCheckpointOffer();
+    boolean mayFreeSpace = isOfRepair && swarm.durableMachines && node.lacksSpace(); // Rule Q3.
+    if (node.unwrittenBytes() > swarm.maxIncoming && !mayFreeSpace) {
       checkLimit(
           node.unwrittenBytes(),
           swarm.maxIncoming,

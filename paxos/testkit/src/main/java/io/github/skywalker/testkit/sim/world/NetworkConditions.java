@@ -79,6 +79,11 @@ public final class NetworkConditions {
     }
   }
 
+  /** Lets the faults of messages occur again after {@link #calm}. */
+  public void resumeFaults() {
+    calm = false;
+  }
+
   private int direction(int from, int to) {
     return from * nodes + to;
   }

@@ -46,6 +46,9 @@ final class Deployments implements Orchestrator.Application {
   /** The time at the begin of each step in which commands may throw and digests may be wrong. */
   private static final int TROUBLED_LEASES = 8;
 
+  /** The time at the begin of each step in which messages have faults, and masters are paused. */
+  private static final int FAULTY_LEASES = 16;
+
   private final Stage stage;
   private final Script script;
   private final Swarm swarm;
@@ -116,8 +119,19 @@ final class Deployments implements Orchestrator.Application {
 
   /** Whether a step has lasted so long that it must now end without further bugs. */
   boolean needsCalm() {
+    return hasLasted(TROUBLED_LEASES);
+  }
+
+  /**
+   * Whether a master may be paused. Endless pauses of the only full member would cancel each move.
+   */
+  boolean allowsPauses() {
+    return !hasLasted(FAULTY_LEASES);
+  }
+
+  private boolean hasLasted(int leases) {
     long now = script.fabric.scheduler().now();
-    return now - stepBegan.orElse(now) > TROUBLED_LEASES * swarm.leaseNanos;
+    return now - stepBegan.orElse(now) > leases * swarm.leaseNanos;
   }
 
   @Nullable Build triggered() {
@@ -136,6 +150,9 @@ final class Deployments implements Orchestrator.Application {
 
   @Override
   public void meanwhile() {
+    if (hasLasted(FAULTY_LEASES)) {
+      script.fabric.conditions().calm(); // Only finite faults let a copy end.
+    }
     if (!isDeleted) {
       faults.look();
     }
@@ -166,6 +183,7 @@ final class Deployments implements Orchestrator.Application {
     stepBegan = OptionalLong.of(script.fabric.scheduler().now());
     step.run();
     settle();
+    script.fabric.conditions().resumeFaults();
   }
 
   private void count(Feature feature) {

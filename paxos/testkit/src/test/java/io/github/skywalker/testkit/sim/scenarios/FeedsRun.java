@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -129,12 +130,16 @@ final class FeedsRun {
     return new TransferMachine(host, clients.history(group), bookings, options);
   }
 
-  void begin() {
+  /** Begins the subscribers, and the pauses of masters at the times that a test allows. */
+  void begin(BooleanSupplier mayPause) {
     if (script.swarm.hasEvents()) {
       subscribers.begin();
     }
     agenda.recur("audit", 2 * script.swarm.leaseNanos, random -> bookings.audit());
-    agenda.recur("aim at a message", 4 * script.swarm.leaseNanos, random -> isFaultDue = true);
+    agenda.recur(
+        "aim at a message",
+        4 * script.swarm.leaseNanos,
+        random -> isFaultDue = mayPause.getAsBoolean());
   }
 
   private void received(Booking receipt) {

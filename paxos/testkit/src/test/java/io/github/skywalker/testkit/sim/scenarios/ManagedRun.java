@@ -161,7 +161,7 @@ final class ManagedRun {
     }
     operator.begin();
     if (feeds != null) {
-      feeds.begin();
+      feeds.begin(() -> true);
     }
     clients.begin(operator);
     faults.begin();

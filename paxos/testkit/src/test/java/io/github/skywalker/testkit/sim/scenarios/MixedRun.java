@@ -249,7 +249,7 @@ final class MixedRun {
 
   private void beginLoads() {
     releaseOperator.beginRepairs();
-    feeds.begin();
+    feeds.begin(deployments::allowsPauses);
     clients.begin(operator);
     BooleanSupplier mayHaveBugs = () -> format.isOver() && !deployments.needsCalm();
     requests.begin(mayHaveBugs);
