@@ -29,7 +29,11 @@ final class ArrivingFramesTest {
     Upload(int bytes) {
       uploads.add(this);
       FrameDecoder decoder = new FrameDecoder(1 << 20);
-      channel.pipeline().addLast(frames.counterOf(decoder, channel::close), decoder);
+      Runnable close =
+          () -> {
+            var unused = channel.close();
+          };
+      channel.pipeline().addLast(frames.counterOf(decoder, close), decoder);
       frame =
           Frames.of(
               UnpooledByteBufAllocator.DEFAULT,
