@@ -33,7 +33,7 @@ final class AdminClientTest {
       OLD + "Skywalker-Keep-Alive: known\r\nContent-Length: 2\r\n\r\n{}";
   private static final String DELAYED = OLD + "Skywalker-Keep-Alive: delayed\r\n\r\n\n";
 
-  private final ServerSocket port = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+  private final ServerSocket port = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
   private final List<Socket> connections = new ArrayList<>();
   private final AdminClient client =
       new AdminClient(
