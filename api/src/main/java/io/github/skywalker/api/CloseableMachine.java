@@ -8,6 +8,9 @@ package io.github.skywalker.api;
  *
  * <p>Such a machine serves one replica, once. A node refuses a machine that was given to a node
  * before, so create new machines for each start.
+ *
+ * <p>Release large data in {@link #close}: the node keeps a reference to the first machines of a
+ * managed replica until that replica ends.
  */
 public interface CloseableMachine extends StateMachine {
   /**

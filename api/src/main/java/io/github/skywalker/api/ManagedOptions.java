@@ -205,6 +205,10 @@ public final class ManagedOptions {
    * The number of clients that may be connected to this node. Clients whose requests another node
    * relays do not count.
    *
+   * <p>While the node does not read a connection, that connection takes about 512 KiB of direct
+   * memory. It also holds the small replies to its waiting requests, and one reply with events from
+   * each node that the client uses through it.
+   *
    * <p>Default: 0, so that the node accepts no clients, and serves no relayed ones.
    */
   public int maxClients() {

@@ -34,7 +34,8 @@ public final class NodeOptions {
     JOURNAL,
     /**
      * In memory, for tests and temporary groups. A node that stops loses its votes, so it must not
-     * be started again with the same id.
+     * be started again with the same id. It has no temporary files either, so its heap must hold
+     * all request ids and sessions, and the events, outputs and answers of its largest batch.
      */
     MEMORY
   }

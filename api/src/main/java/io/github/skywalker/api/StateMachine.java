@@ -115,6 +115,10 @@ public interface StateMachine {
    * lease. Called after every instance from the first execution on, so it must be fast, and it may
    * depend only on the state of the machine. Default: empty. Return true in {@link #usesTime} if
    * you override this method; otherwise the node logs an error, and never wakes the machine.
+   *
+   * <p>Replicas that execute the same log with and without wake-ups would differ. So if you correct
+   * {@link #usesTime} for a group that has data, return a time only after a command in a new {@link
+   * #version}.
    */
   default Optional<Instant> wakeUpTime() {
     return Optional.empty();
