@@ -87,8 +87,7 @@ public interface ClusterControl {
    * @param nodeId the id of any node of the cluster
    * @param shown selects the groups that the report lists
    * @return the report. The future fails with {@link NodeException} if the node is not connected or
-   *     does not answer within three seconds; the message gives the reason. The status is {@link
-   *     Status#INVALID_NODE} if the node runs version 0.1.0, which cannot answer.
+   *     does not answer within three seconds; the message gives the reason.
    */
   CompletableFuture<NodeReport> report(int nodeId, GroupSelection shown);
 
@@ -346,9 +345,8 @@ public interface ClusterControl {
    * @return {@link Status#OK} when the decision is stored; the transfers follow. {@link
    *     Status#CONFLICT} if there is nothing to decide, an earlier decision has replaced the named
    *     state, or the machines of the named replica have stopped. {@link Status#UNAVAILABLE} if
-   *     that replica does not answer, or a node with version 0.5.0 would have to replace its state.
-   *     {@link Status#INVALID_NODE} if the named node is no full member, and has no digest in the
-   *     dispute.
+   *     that replica does not answer. {@link Status#INVALID_NODE} if the named node is no full
+   *     member, and has no digest in the dispute.
    */
   default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();
@@ -368,7 +366,7 @@ public interface ClusterControl {
    *
    * @param nodeId the id of any node of the cluster
    * @return the answer of that node. The future fails with {@link NodeException} as for {@link
-   *     #report}, and if the node runs version 0.2.0.
+   *     #report}.
    */
   default CompletableFuture<StopCheck> checkStop(int nodeId) {
     return unsupported();

@@ -253,9 +253,6 @@ public final class FlowControl implements Network, Flow {
       case BULK_RECEIPT -> confirmed(node, message.getBulkReceipt());
       case FRAGMENT -> join(node, fromBoot, message.getFragment(), receiver);
       default -> {
-        if (message.getKnowsFlowControl()) {
-          peer(node).knowsFlowControl(fromBoot);
-        }
         if (message.hasGrant() && message.getGrant().getToBoot() == boot) {
           peer(node).answered(message.getGrant().getSentNanos());
           watch(node).answered();

@@ -42,9 +42,6 @@ final class PeerFlow {
   /** The boot count of the connected process; 0 if none is connected. */
   private int connectedBoot;
 
-  /** The highest boot count with which the peer has said that it knows flow control. */
-  private int capableBoot;
-
   /** For each lane, the time of the newest probe with an echo, or else of the connection. */
   private final Map<Lane, Long> echoed = new EnumMap<>(Lane.class);
 
@@ -93,16 +90,8 @@ final class PeerFlow {
     questions.clear();
   }
 
-  synchronized void knowsFlowControl(int boot) {
-    capableBoot = Math.max(capableBoot, boot);
-  }
-
   synchronized boolean isConnected() {
     return connectedBoot != 0;
-  }
-
-  private boolean isActive() {
-    return connectedBoot != 0 && connectedBoot == capableBoot;
   }
 
   /** Called when the answer to a message of this process has arrived. */
@@ -121,7 +110,7 @@ final class PeerFlow {
 
   synchronized void probe(long waitNanos) {
     long now = clock.nanos();
-    if (isActive() && now - probedAt >= waitNanos) {
+    if (isConnected() && now - probedAt >= waitNanos) {
       probedAt = now;
       network.send(
           node,
@@ -136,7 +125,7 @@ final class PeerFlow {
    * Sends a question that the node repeats by a timer of its own, unless a copy is still queued.
    */
   synchronized void ask(Envelope question) {
-    if (!isActive() || questions.putIfAbsent(question, clock.nanos()) == null) {
+    if (!isConnected() || questions.putIfAbsent(question, clock.nanos()) == null) {
       network.send(node, Lane.PROMPT, question);
     }
     probe(0);
@@ -172,7 +161,7 @@ final class PeerFlow {
   }
 
   synchronized boolean isQueued(Lane answers, long sentNanos) {
-    return isActive() && sentNanos - echoed.getOrDefault(answers, sentNanos) > 0;
+    return isConnected() && sentNanos - echoed.getOrDefault(answers, sentNanos) > 0;
   }
 
   synchronized boolean isAnswerComing(long sentNanos) {
@@ -185,7 +174,7 @@ final class PeerFlow {
   /* The bulk lane. */
 
   synchronized void sendBulk(Envelope message) {
-    if (!isActive()) {
+    if (!isConnected()) {
       network.send(node, Lane.BULK, message);
     } else if (queue.offer(message, clock.nanos())) {
       setTimer();
@@ -252,7 +241,7 @@ final class PeerFlow {
   }
 
   synchronized Flow.@Nullable Bulk bulk() {
-    return isActive() ? queue.state() : null;
+    return isConnected() ? queue.state() : null;
   }
 
   /** See {@link Reassembly#add}. */

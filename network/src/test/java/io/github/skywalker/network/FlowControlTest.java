@@ -66,16 +66,6 @@ class FlowControlTest {
   }
 
   @Test
-  void aPeerOfAnEarlierVersionGetsWholeMessagesAndNoProbes() {
-    now++;
-    one.network.flow().probe(2, 0);
-    one.network.send(2, Lane.BULK, piece(100_000));
-
-    assertEquals(List.of(piece(100_000)), List.copyOf(one.wire));
-    assertFalse(one.network.flow().isQueued(2, Lane.PROMPT, now));
-  }
-
-  @Test
   void aLargeMessageWaitsForReceiptsAndArrivesWhole() {
     introduce();
     one.network.send(2, Lane.BULK, piece(1 << 20));

@@ -27,7 +27,6 @@ import io.github.skywalker.network.OwnAddress;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.cluster.AddressWarnings;
 import io.github.skywalker.paxos.cluster.PeerAdmission;
-import io.github.skywalker.paxos.cluster.PeerFormats;
 import io.github.skywalker.paxos.control.BackupCalls;
 import io.github.skywalker.paxos.control.LocalControl;
 import io.github.skywalker.paxos.control.RemoteControl;
@@ -52,7 +51,6 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope.MessageCase;
-import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.LabelingLogger;
@@ -272,8 +270,7 @@ public final class PaxosNode implements Node {
             backups,
             nodeGroups.monitors.links,
             nodeGroups.services.results(),
-            nodeGroups.balancer::prefer,
-            this::predatesFormat4);
+            nodeGroups.balancer::prefer);
     peers.router.handle(
         (node, boot, message) -> layer.messages().receivedFromNode(node, message),
         MessageCase.REQUESTS,
@@ -285,11 +282,6 @@ public final class PaxosNode implements Node {
     nodeGroups.monitors.health.setManaged(layer.health());
     layer.start();
     return layer;
-  }
-
-  private boolean predatesFormat4(int node) {
-    StartRecord start = peers.admission.startOf(node);
-    return start != null && PeerFormats.newest(start) < 4;
   }
 
   @Override

@@ -22,6 +22,8 @@ import io.github.skywalker.proto.Accept;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
 import io.github.skywalker.proto.Heartbeat;
+import io.github.skywalker.proto.Hello;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -225,6 +227,18 @@ final class BadPeersTest {
     try (Stranger stranger = Stranger.at(cluster.member(1))) {
       String refusal = stranger.greet(Stranger.hello(NOBODY, 1).setClusterName("another").build());
       assertTrue(refusal.contains("another name"), refusal);
+    }
+  }
+
+  @Test
+  void aNodeThatIsOlderThanTheLastReleaseIsRefusedWithAdvice() throws Exception {
+    Hello.Builder hello = Stranger.hello(NOBODY, 1);
+    hello.getStartBuilder().setNewestFormat(Releases.LAST_FORMAT - 1).setFormat(1);
+    for (Hello old : List.of(hello.build(), hello.clearStart().build())) {
+      try (Stranger stranger = Stranger.at(cluster.member(1))) {
+        String refusal = stranger.greet(old);
+        assertTrue(refusal.endsWith("all nodes to " + Releases.LAST_VERSION + " first"), refusal);
+      }
     }
   }
 

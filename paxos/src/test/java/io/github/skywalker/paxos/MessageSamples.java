@@ -78,7 +78,6 @@ public final class MessageSamples {
         new Message.Learned(7, VALUES, 10, null),
         new Message.Learned(2, List.of(), 10, null, true),
         new Message.Forward(BATCH.entries()),
-        new Message.Forward(BATCH.entries(), false),
         new Message.Change(ballot, 1, CHANGE, true),
         new Message.ChangeRefused(ballot, 1, Status.CONFLICT, "another came first"),
         new Message.ChangeRefused(ballot, 1, Status.NOT_CAUGHT_UP, "behind"),
@@ -87,7 +86,7 @@ public final class MessageSamples {
         new Message.Release(ballot),
         new Message.Released(ballot),
         new Message.Read(8, true),
-        new Message.Read(8, false, false),
+        new Message.Read(8, false),
         new Message.Leads(ballot, 8, 2),
         new Message.ReadAt(8, 2),
         new Message.Succeed(ballot));

@@ -28,9 +28,6 @@ public final class ClientDestinations implements Destinations<Address> {
   /** The period in which the client asks for the running nodes. */
   private static final long REFRESH_NANOS = Silence.TICK_NANOS;
 
-  /** The periods between two visits to a node that names the nodes only in its handshake. */
-  private static final int PERIODS_PER_VISIT = 10;
-
   /**
    * The options of a client.
    *
@@ -48,7 +45,6 @@ public final class ClientDestinations implements Destinations<Address> {
 
   private final RunLoop loop;
   private final Clock clock;
-  private final ClientTransport transport;
   private final ClientRoutes routes;
   private final KnownNodes nodes;
   private final ClusterChoice cluster;
@@ -73,7 +69,6 @@ public final class ClientDestinations implements Destinations<Address> {
       RunLoop loop, Clock clock, ClientTransport transport, Executor callbacks, Options options) {
     this.loop = loop;
     this.clock = clock;
-    this.transport = transport;
     this.nodes = new KnownNodes(clock, options.addresses());
     this.cluster = new ClusterChoice(options.clusterId());
     this.routes = new ClientRoutes(loop, clock, transport, nodes, cluster, this::redial);
@@ -196,33 +191,6 @@ public final class ClientDestinations implements Destinations<Address> {
     }
   }
 
-  /** A second connection to a node of version 0.3.0, which ends after the handshake. */
-  private final class Visit implements ClientTransport.Listener {
-    private final Connection first;
-    private final ClientTransport.Line line;
-
-    Visit(Connection first) {
-      this.first = first;
-      this.line = transport.connect(first.node, this);
-    }
-
-    @Override
-    public void opened(Hello answer) {
-      if (answer.getCard().getClusterId().equals(cluster.id())) {
-        first.named(answer.getCard().getNodesList());
-      }
-      line.close("the visit is over");
-    }
-
-    @Override
-    public void received(List<GroupReply> replies) {}
-
-    @Override
-    public void closed(String reason) {
-      first.isVisited = false;
-    }
-  }
-
   /* Destinations. */
 
   @Override
@@ -317,16 +285,9 @@ public final class ClientDestinations implements Destinations<Address> {
     /** The limit of the node; 0 unless the connection is open, and the node is in the cluster. */
     private int maxValueBytes;
 
-    /** Whether the node knows the request for the running nodes. */
-    private boolean namesNodes;
-
     private boolean takesRuns;
 
     private NodeSilence silence = new NodeSilence(false);
-    private boolean isVisited;
-
-    /** The value of {@link #refreshes} when the node has last named the running nodes. */
-    private int namedAt;
 
     Connection(Address node) {
       this.node = node;
@@ -342,6 +303,10 @@ public final class ClientDestinations implements Destinations<Address> {
 
     @Override
     public void opened(Hello answer) {
+      if (!answer.getNamesNodes()) {
+        line.close("it runs version 0.3.0, which is too old for this client: upgrade the nodes");
+        return;
+      }
       String flaw = cluster.met(node, answer.getCard().getClusterId());
       if (flaw == null || cluster.id().isEmpty()) { // A cluster that is being founded counts, too.
         accepted.complete(null);
@@ -351,7 +316,6 @@ public final class ClientDestinations implements Destinations<Address> {
         return;
       }
       maxValueBytes = Math.max(1, answer.getMaxValueBytes());
-      namesNodes = answer.getNamesNodes();
       silence = new NodeSilence(answer.getKeepsAlive());
       takesRuns = answer.getTakesRuns();
       nodes.succeeded(node);
@@ -360,7 +324,7 @@ public final class ClientDestinations implements Destinations<Address> {
     }
 
     void closeIfSilent() {
-      if (isOpen() && namesNodes && silence.tick(line.progressOfFrame())) {
+      if (isOpen() && silence.tick(line.progressOfFrame())) {
         line.close("it has sent nothing for " + Silence.CLOSE_TICKS + " s");
       }
     }
@@ -372,19 +336,12 @@ public final class ClientDestinations implements Destinations<Address> {
     }
 
     void askForNodes() {
-      if (namesNodes) {
-        silence.asked();
-        send(DirectLine.ASK_FOR_NODES);
-      } else if (refreshes - namedAt >= PERIODS_PER_VISIT && !isVisited) {
-        isVisited = true;
-        namedAt = refreshes;
-        var unused = new Visit(this);
-      }
+      silence.asked();
+      send(DirectLine.ASK_FOR_NODES);
     }
 
     void named(List<Member> running) {
       silence.answered();
-      namedAt = refreshes;
       nodes.learn(running);
     }
 

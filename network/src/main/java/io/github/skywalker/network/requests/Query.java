@@ -106,13 +106,7 @@ final class Query<T> {
         tick(now);
       }
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
-      fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));
-    } else if (reply.getKind() == GroupReply.Kind.NO_GROUP
-        && kind == GroupRequest.Kind.CREATE_GROUP) {
-      fail(
-          Status.CONFLICT,
-          "A node runs version 0.3.0, which lets clients create no groups. Upgrade all nodes"
-              + " first.");
+      fail(Replies.statusOf(reply), reply.getDetail());
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
       fail(Status.INVALID_NODE, reply.getDetail());
     } else if (Replies.isHalted(reply)) {
@@ -122,18 +116,6 @@ final class Query<T> {
       isSent = false;
       tick(now);
     }
-  }
-
-  private String explainRefusal(String detail) {
-    return kind != GroupRequest.Kind.QUERY && detail.equals(Replies.INVALID_KIND)
-        ? "A node of "
-            + group
-            + " runs version 0.3.0, which "
-            + (kind == GroupRequest.Kind.FEED_CALL
-                ? "has no feeds"
-                : "cannot pass a query to a chosen machine")
-            + ". Upgrade all nodes first."
-        : detail;
   }
 
   /** Ends the attempt if it is at a node that cannot serve it any more. Returns whether it was. */

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeOptions;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,15 +98,13 @@ final class ClientDestinationsTest {
 
   /* Clusters. */
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anotherClusterAtAKnownAddressGetsNoRequestAndIsReported(boolean isOld) {
-    nodes.start(1, "own").isOld = isOld;
+  @Test
+  void anotherClusterAtAKnownAddressGetsNoRequestAndIsReported() {
+    nodes.start(1, "own");
     nodes.start(2, "own");
     connect();
     nodes.stop(2);
     Node stranger = nodes.start(2, "other");
-    stranger.isOld = isOld;
     nodes.stop(1);
 
     CompletableFuture<ProposeResult> result = propose();
@@ -165,13 +165,12 @@ final class ClientDestinationsTest {
 
   /* New nodes. */
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anIdleClientLearnsOfNewNodesWithOneConnection(boolean isOld) {
-    nodes.start(1, "own").isOld = isOld;
+  @Test
+  void anIdleClientLearnsOfNewNodesWithOneConnection() {
+    nodes.start(1, "own");
     connect();
     nodes.start(2, "own");
-    loop.advance(ofSeconds(isOld ? 10 : 1));
+    loop.advance(ofSeconds(1));
     assertEquals(1, nodes.openConnections());
 
     nodes.stop(1);
@@ -228,13 +227,14 @@ final class ClientDestinationsTest {
     assertSucceedsWithin(ofMillis(220), send(request));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void anOldNodeThatRefusesTheProbeGetsTheRequestAgain(Request request) {
-    Node node = twoNodes().get(0);
-    node.isOld = true;
-    node.repliesToLose = 1;
-    assertSucceedsWithin(ofMillis(220), send(request));
+  @Test
+  void aNodeThatIsTooOldIsRefusedWithAdvice() {
+    nodes.start(1, "own").isOld = true;
+    CompletableFuture<Void> connected = connect("");
+    loop.advance(TIMEOUT.plusSeconds(1));
+
+    String why = assertThrows(CompletionException.class, () -> connected.getNow(null)).getMessage();
+    assertTrue(why.contains("upgrade the nodes"), why);
   }
 
   @ParameterizedTest

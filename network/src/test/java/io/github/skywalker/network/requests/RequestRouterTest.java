@@ -2,7 +2,6 @@ package io.github.skywalker.network.requests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -113,25 +111,6 @@ final class RequestRouterTest {
     assertEquals(64, answer(large));
     assertEquals(4, answerAll(large));
     answers.forEach(answer -> assertEquals(large, answer.getNow(null)));
-  }
-
-  /** Version 0.3.0 ignores the machine of an ordinary query, and refuses unknown kinds. */
-  @Test
-  void aQueryToAChosenMachineTellsWhyAnOldNodeRefusesIt() {
-    CompletableFuture<byte[]> answer =
-        router.query(GROUP, OptionalInt.of(1002), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
-    GroupRequest sent = destinations.takeSent().get(0);
-    assertEquals(GroupRequest.Kind.QUERY_MACHINE, sent.getKind());
-
-    GroupReply refusal =
-        Replies.refusal(
-            sent, Status.CONFLICT, "the kind or the sequence number of the request is invalid");
-    router.received(NODE, List.of(Reply.of(refusal)));
-    loop.run();
-
-    String message =
-        assertThrows(CompletionException.class, () -> answer.getNow(null)).getMessage();
-    assertTrue(message.contains("runs version 0.3.0"), message);
   }
 
   @Test

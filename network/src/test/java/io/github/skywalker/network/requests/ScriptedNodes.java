@@ -28,7 +28,7 @@ final class ScriptedNodes implements ClientTransport {
 
     private final Set<Long> attempts = new HashSet<>();
 
-    /** Whether the node behaves as version 0.3.0. */
+    /** Whether the node greets like version 0.3.0. */
     boolean isOld;
 
     /** Whether the node answers nothing, and its connections stay open. */
@@ -128,9 +128,7 @@ final class ScriptedNodes implements ClientTransport {
 
     private void serve(GroupRequest request) {
       GroupRequest.Kind kind = request.getKind();
-      if (node.isOld && (kind == GroupRequest.Kind.PROBE || kind == GroupRequest.Kind.NODES)) {
-        reply(Replies.to(request, GroupReply.Kind.REFUSED));
-      } else if (kind == GroupRequest.Kind.PROBE) {
+      if (kind == GroupRequest.Kind.PROBE) {
         boolean works = node.attempts.contains(request.getAttempt());
         reply(Replies.to(request, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING));
       } else if (kind == GroupRequest.Kind.NODES) {

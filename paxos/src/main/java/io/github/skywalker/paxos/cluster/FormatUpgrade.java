@@ -168,7 +168,7 @@ public final class FormatUpgrade {
   private void answer(int from, Upgrade asked) {
     UpgradeAnswer.Builder answer =
         UpgradeAnswer.newBuilder().setCall(asked.getCall()).setStepValue(asked.getStepValue());
-    int format = PeerFormats.target(asked);
+    int format = asked.getFormat();
     if (format > NodeDirectory.NEWEST_FORMAT) {
       answer.setRefusal("this version does not know format " + format);
       send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
@@ -268,8 +268,8 @@ public final class FormatUpgrade {
             Math.min(
                 allowed,
                 members.contains(member.nodeId())
-                    ? PeerFormats.madeFor(start)
-                    : PeerFormats.newest(start));
+                    ? Math.max(start.getMadeForFormat(), start.getFormat())
+                    : start.getNewestFormat());
       }
     }
     return allowed;
@@ -380,12 +380,12 @@ public final class FormatUpgrade {
       }
       for (int node : pending) {
         StartRecord start = peerAdmission.startOf(node);
-        if (start != null && PeerFormats.newest(start) < format) {
+        if (start != null && start.getNewestFormat() < format) {
           end(
               "node "
                   + node
                   + " runs a version that reads formats up to "
-                  + PeerFormats.newest(start)
+                  + start.getNewestFormat()
                   + ": upgrade that node first");
           return;
         }

@@ -49,7 +49,14 @@ public final class PeerAdmission implements Admission {
    */
   private static final long STORE_PERIOD_NANOS = 10_000_000_000L;
 
-  /** The refusal of a node with another data directory. Nodes of format 1 recognize this text. */
+  /** The newest format of the last release. A node that does not know it is refused. Rule S1. */
+  private static final int LAST_RELEASED_FORMAT = 6;
+
+  private static final String TOO_OLD =
+      "it runs a version before 0.6.0, and this version works only with 0.6.0 and later:"
+          + " upgrade all nodes to 0.6.0 first";
+
+  /** The refusal of a node with another data directory. */
   static final String OTHER_DIRECTORY =
       "it is not admitted with this data directory: its id is known with another. Without its disk"
           + " it has forgotten its votes; start it under a new id, and let that one replace the old"
@@ -173,12 +180,8 @@ public final class PeerAdmission implements Admission {
         writer.noteLoss(refusal.getReportedBatch());
       }
       case EARLIER_START_WANTED -> wanted.put(node, refusal.getWantedStart());
-      case NEWER_FORMAT_WANTED -> follow(PeerFormats.wanted(refusal));
-      case OTHER_REASON, UNRECOGNIZED -> {
-        if (refusal.getRefusal().equals(OTHER_DIRECTORY)) {
-          exclusion.refused(RefusalKind.OTHER_DIRECTORY, node);
-        }
-      }
+      case NEWER_FORMAT_WANTED -> follow(refusal.getWantedFormat());
+      case OTHER_REASON, UNRECOGNIZED -> {}
     }
   }
 
@@ -284,12 +287,15 @@ public final class PeerAdmission implements Admission {
       return Verdict.refused(
           RefusalKind.OTHER_REASON, "it belongs to another managed cluster with the same name");
     }
+    if (start.getNewestFormat() < LAST_RELEASED_FORMAT) {
+      return Verdict.refused(RefusalKind.OTHER_REASON, TOO_OLD);
+    }
     int finalized = directory.finalizedFormat();
-    if (PeerFormats.newest(start) < finalized) {
+    if (start.getNewestFormat() < finalized) {
       return Verdict.refused(
           RefusalKind.OTHER_REASON,
           "its version reads formats up to "
-              + PeerFormats.newest(start)
+              + start.getNewestFormat()
               + ", and the upgrade of this cluster to format "
               + finalized
               + " is finalized: start it with a version that reads this format");
@@ -324,10 +330,10 @@ public final class PeerAdmission implements Admission {
             reportedBatch);
       }
     }
-    if (PeerFormats.used(start) < finalized) {
+    if (start.getFormat() < finalized) {
       return Verdict.newerFormatWanted(finalized);
     }
-    int peersFormat = PeerFormats.finalized(start);
+    int peersFormat = start.getFinalizedFormat();
     // A peer with a format that this version cannot read refuses this node.
     if (peersFormat > finalized && peersFormat <= NodeDirectory.NEWEST_FORMAT) {
       boolean isNew = directory.awaitsFormat();
@@ -355,7 +361,7 @@ public final class PeerAdmission implements Admission {
     StartRecord start = hello.getStart();
     PeerRecord known = directory.peer(node);
     // Format 1 does not keep the ids of starts.
-    boolean isKept = PeerFormats.used(start) > 1;
+    boolean isKept = start.getFormat() > 1;
     long id = isKept ? start.getId() : known == null ? 0 : known.start();
     long batch =
         known != null && known.start() == start.getId() ? known.batch() : start.getRecoveredBatch();

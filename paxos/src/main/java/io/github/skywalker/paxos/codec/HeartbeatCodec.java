@@ -293,10 +293,9 @@ public final class HeartbeatCodec {
 
   private static Hosting hosting(GroupMark mark) {
     return switch (mark.getHosting()) {
-      case OPEN -> Hosting.OPEN;
+      case OPEN, NOT_TOLD, UNRECOGNIZED -> Hosting.OPEN;
       case LEADING -> Hosting.LEADING;
       case REMOVED -> Hosting.REMOVED;
-      case NOT_TOLD, UNRECOGNIZED -> Hosting.NOT_TOLD;
     };
   }
 

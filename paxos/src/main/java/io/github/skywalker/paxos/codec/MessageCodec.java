@@ -224,7 +224,7 @@ public final class MessageCodec {
       envelope.setForward(
           io.github.skywalker.proto.Forward.newBuilder()
               .setEntries(write(Value.batch(message.entries())))
-              .setDirect(message.direct()));
+              .setDirect(true));
     }
 
     @Override
@@ -284,7 +284,7 @@ public final class MessageCodec {
           io.github.skywalker.proto.Read.newBuilder()
               .setId(message.id())
               .setMajority(message.majority())
-              .setDirect(message.direct()));
+              .setDirect(true));
     }
 
     @Override
@@ -359,8 +359,7 @@ public final class MessageCodec {
         case VOTED -> new Message.Voted(read(in.getVoted().getBallot()), in.getVoted().getUpTo());
         case LEARN -> new Message.Learn(in.getLearn().getFrom());
         case LEARNED -> read(in.getLearned());
-        case FORWARD ->
-            new Message.Forward(entries(in.getForward().getEntries()), in.getForward().getDirect());
+        case FORWARD -> new Message.Forward(entries(in.getForward().getEntries()));
         case CHANGE ->
             new Message.Change(
                 read(in.getChange().getBallot()),
@@ -377,9 +376,7 @@ public final class MessageCodec {
                 read(in.getConfirmed().getStamp()));
         case RELEASE -> new Message.Release(read(in.getRelease().getBallot()));
         case RELEASED -> new Message.Released(read(in.getReleased().getBallot()));
-        case READ ->
-            new Message.Read(
-                in.getRead().getId(), in.getRead().getMajority(), in.getRead().getDirect());
+        case READ -> new Message.Read(in.getRead().getId(), in.getRead().getMajority());
         case LEADS ->
             new Message.Leads(
                 read(in.getLeads().getBallot()), in.getLeads().getId(), in.getLeads().getIndex());

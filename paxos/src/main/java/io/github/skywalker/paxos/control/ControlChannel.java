@@ -27,9 +27,6 @@ final class ControlChannel {
   /** The time in which another node must answer a request that needs no disk and no proposal. */
   static final long ANSWER_SECONDS = 3;
 
-  /** The first format whose nodes answer requests. */
-  private static final int FIRST_FORMAT = 2;
-
   private final PeerAdmission peerAdmission;
   private final Network network;
   private final OpenCalls calls;
@@ -54,17 +51,12 @@ final class ControlChannel {
 
   /** Returns the reason why a node cannot be asked; empty if it can. */
   Optional<NodeException> whyNotAsked(int to) {
-    StartRecord start = peerAdmission.startOf(to);
-    if (start == null) {
+    if (peerAdmission.startOf(to) == null) {
       String reason = network.failure(to).map(each -> ": " + each).orElse("");
       return Optional.of(
           new NodeException(Status.UNAVAILABLE, "node " + to + " is not connected" + reason));
     }
-    return start.getNewestFormat() < FIRST_FORMAT
-        ? Optional.of(
-            new NodeException(
-                Status.INVALID_NODE, "node " + to + " runs version 0.1.0, which gives no details"))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   /**

@@ -56,7 +56,7 @@ final class DirectLearners {
     return gains;
   }
 
-  /** A node was connected. Its process may be a new one, of version 0.3.0. */
+  /** A node was connected. Its process may be a new one, which has no callers yet. */
   void connected(int node) {
     askedAt.remove(node);
   }

@@ -234,17 +234,8 @@ public sealed interface Message {
 
   /* Proposals of nodes that do not lead. */
 
-  /**
-   * Entries of the sender, to be proposed in this order.
-   *
-   * @param direct whether the sender knows {@link Voted}; version 0.3.0 does not
-   */
-  record Forward(List<Entry> entries, boolean direct) implements Message {
-
-    /** Entries of a node of this version. */
-    public Forward(List<Entry> entries) {
-      this(entries, true);
-    }
+  /** Entries of the sender, to be proposed in this order. */
+  record Forward(List<Entry> entries) implements Message {
 
     @Override
     public void to(Handler handler, int from) {
@@ -322,14 +313,8 @@ public sealed interface Message {
    * Asks the prepared node for the read index.
    *
    * @param majority whether a majority must confirm the ballot; if not, a live lease is enough
-   * @param direct whether the sender knows {@link Leads} and {@link Voted}; version 0.3.0 does not
    */
-  record Read(long id, boolean majority, boolean direct) implements Message {
-
-    /** A request of a node of this version. */
-    public Read(long id, boolean majority) {
-      this(id, majority, true);
-    }
+  record Read(long id, boolean majority) implements Message {
 
     @Override
     public void to(Handler handler, int from) {

@@ -282,7 +282,7 @@ final class MessageDispatcher implements Message.Handler {
       electionTimer.demand(now);
       return;
     }
-    present.forwardedBy(from, asked.direct(), now);
+    present.forwardedBy(from, now);
     if (entryQueues.forward(from, asked.entries())) {
       present.sendCount(from);
     }

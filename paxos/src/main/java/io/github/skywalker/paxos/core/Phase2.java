@@ -304,10 +304,10 @@ final class Phase2 {
   }
 
   /** A node has forwarded entries. A follower gets no Accepts, so it needs the count. */
-  void forwardedBy(int node, boolean direct, long now) {
+  void forwardedBy(int node, long now) {
     if (!voters.contains(node)) {
       followers.put(node, now + FOLLOWER_NANOS);
-    } else if (direct) {
+    } else {
       learners.asked(node, voters, now);
     }
   }

@@ -167,7 +167,7 @@ final class Reads {
     if (!asked.majority() && lease.coversReads(now) && servesByLease(index, now)) {
       out.send(from, new Message.ReadAt(asked.id(), index));
     } else if (rounds.size() < MAX_PENDING) {
-      if (asked.direct() && learners.asked(from, members, now)) {
+      if (learners.asked(from, members, now)) {
         out.send(from, new Message.Leads(rounds.ballot(), asked.id(), withShared(index)));
       }
       rounds.add(from, asked.id(), withShared(index), now);

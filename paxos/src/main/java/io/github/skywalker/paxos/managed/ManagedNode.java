@@ -44,7 +44,6 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 
 /**
  * The last stage of a node in a managed cluster. It only builds the parts of this package.
@@ -75,8 +74,7 @@ public final class ManagedNode {
       NodeCheckpoints checkpoints,
       LinkWatch links,
       ResultCounter results,
-      Consumer<MasterPreferences> balancer,
-      IntPredicate isOlder) {
+      Consumer<MasterPreferences> balancer) {
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
     RunLoop loop = resources.loops().ofManagement();
@@ -121,7 +119,7 @@ public final class ManagedNode {
             openFailures,
             votes,
             this::listen);
-    Surveys surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
+    Surveys surveys = new Surveys(resources, network, view, access, replicas::isOpening);
     GroupEndings endings = new GroupEndings(resources, view, access, surveys);
     Newcomers newcomers = new Newcomers(resources, view);
     Joining joining = new Joining(resources, cluster, network, view, newcomers, this::joined);

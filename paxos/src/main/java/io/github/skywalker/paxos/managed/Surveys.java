@@ -41,7 +41,6 @@ final class Surveys {
   private final ClusterView view;
   private final CatalogAccess access;
   private final IntPredicate isOpening;
-  private final IntPredicate isOlder;
   private final Inquiries<SurveyAnswer> inquiries;
   private boolean isCatchingUp;
   private boolean isStopped;
@@ -50,15 +49,13 @@ final class Surveys {
    * Creates the surveys of a node.
    *
    * @param isOpening whether this node is opening a replica of a group
-   * @param isOlder whether a node runs a version that does not answer
    */
   Surveys(
       NodeResources resources,
       Network network,
       ClusterView view,
       CatalogAccess access,
-      IntPredicate isOpening,
-      IntPredicate isOlder) {
+      IntPredicate isOpening) {
     this.loop = resources.loops().ofManagement();
     long leaseNanos = resources.options().lease().toNanos();
     this.timing = Inquiries.Timing.repeated(leaseNanos, leaseNanos / 4);
@@ -66,7 +63,6 @@ final class Surveys {
     this.view = view;
     this.access = access;
     this.isOpening = isOpening;
-    this.isOlder = isOlder;
     this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
   }
 
@@ -95,7 +91,7 @@ final class Surveys {
             .build();
     Set<Integer> nodes = new TreeSet<>(members);
     rows.forEach(row -> nodes.addAll(row.getMembersList()));
-    nodes.removeIf(node -> node == view.self() || !view.isUp(node) || isOlder.test(node));
+    nodes.removeIf(node -> node == view.self() || !view.isUp(node));
     CompletableFuture<Map<Integer, SurveyAnswer>> done = new CompletableFuture<>();
     inquiries.ask(
         () -> nodes,
@@ -118,10 +114,7 @@ final class Surveys {
 
   private Map<Integer, SurveyAnswer> requireMajority(
       Map<Integer, SurveyAnswer> answers, List<Integer> members) {
-    List<Integer> silent =
-        members.stream()
-            .filter(node -> !answers.containsKey(node) && !(view.isUp(node) && isOlder.test(node)))
-            .toList();
+    List<Integer> silent = members.stream().filter(node -> !answers.containsKey(node)).toList();
     if (2 * silent.size() >= members.size()) {
       throw new NodeException(
           Status.UNAVAILABLE,

@@ -88,9 +88,9 @@ public final class Heartbeats {
           0);
     }
 
-    /** Creates the state as version 0.1.0 tells it. */
+    /** Creates the state of an open group without machines. */
     public GroupProgress(int group, long chosenUpTo, Participation participation) {
-      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.NOT_TOLD, false);
+      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.OPEN, false);
     }
   }
 

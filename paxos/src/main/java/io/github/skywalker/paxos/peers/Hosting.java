@@ -2,8 +2,6 @@ package io.github.skywalker.paxos.peers;
 
 /** Whether a node has a group, and leads it. Heartbeats report it to the peers. */
 public enum Hosting {
-  /** The node runs version 0.2.0 or earlier. */
-  NOT_TOLD,
   /** The group is open on the node, and may have halted there. The node does not lead it. */
   OPEN,
   /** The node is prepared in a ballot of the group. */

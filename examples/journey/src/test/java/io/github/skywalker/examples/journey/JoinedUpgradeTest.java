@@ -55,24 +55,29 @@ class JoinedUpgradeTest {
 
   @Test
   void eachEventArrivesOnceDuringAnUpgradeFromTheLastRelease() throws Exception {
-    assertEachEventArrivesOnce(Releases.jar());
+    assertEachEventArrivesOnce(Releases.jar(), Releases.jar());
   }
 
   /** Version 0.3.0 has no feed, so the finalization changes the source of the events. */
   @Test
   void eachEventArrivesOnceWhileAGroupOfVersion030GetsItsFeed() throws Exception {
-    assertEachEventArrivesOnce(Releases.jar(Releases.COMMIT_OF_0_3_0));
+    assertEachEventArrivesOnce(Releases.jar(Releases.COMMIT_OF_0_3_0), Releases.jar());
   }
 
   /**
    * First, only one server holds the group, and each release has that role once. Then both hold it,
    * and each release is master once.
+   *
+   * @param founder the release that writes the first data, and so decides the format
    */
-  private void assertEachEventArrivesOnce(String released) throws Exception {
+  private void assertEachEventArrivesOnce(String founder, String released) throws Exception {
     for (int server = 0; server < 2; server++) {
       ports[server] = FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET);
     }
-    start(0, released);
+    start(0, founder);
+    if (!founder.equals(released)) {
+      start(0, released);
+    }
     start(1, Jvm.CLASS_PATH);
     connectClients();
     causeEvents();

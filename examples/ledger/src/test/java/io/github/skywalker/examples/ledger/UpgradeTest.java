@@ -67,6 +67,7 @@ final class UpgradeTest {
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
       awaitNewVersion(acme);
+      backUp(released, acme);
       upgradeAllButNode3(released, acme, "format-3");
       finishUpgrade(released, client, 0);
     }
@@ -75,19 +76,30 @@ final class UpgradeTest {
     assertEquals(List.of("a0 1"), restoredBalances());
   }
 
-  /** Version 0.3.0 has the machine in version 0, which keeps its accounts in memory. */
+  /**
+   * Version 0.3.0 has the machine in version 0, which keeps its accounts in memory. The last
+   * release continues with its data, and stays in its format.
+   */
   @Test
   void theAccountsOfVersion030SurviveARollbackARolloutOfTheMachineAndARestore() throws Exception {
-    String released = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
-    found(released);
+    String founder = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
+    String released = Releases.jar("--ledger");
+    found(founder);
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
       open(acme, 0, 10_000);
+      backUp(founder, acme);
+      for (int node = 1; node <= 3; node++) {
+        nodes.stop(node, PATIENCE_SECONDS);
+      }
+      for (int node = 1; node <= 3; node++) {
+        start(node, released);
+      }
       upgradeAllButNode3(released, acme, "state");
       assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
       assertThrows(RefusedException.class, () -> transferToNobody(acme));
       // The feed begins with version 1, so its first event is the next deposit.
-      finishUpgrade(released, client, deposited + 1);
+      finishUpgrade(founder, client, deposited + 1);
     }
     nodes.close();
     restore();
@@ -108,15 +120,18 @@ final class UpgradeTest {
     operate("create-group?name=acme&type=ledger&replicas=3");
   }
 
+  private void backUp(String released, RemoteGroup acme) throws Exception {
+    checkpointAndDeposit(acme);
+    run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
+  }
+
   /**
-   * Takes a backup, upgrades the nodes 1 and 2 with a step back, and empties node 3.
+   * Upgrades the nodes 1 and 2 with a step back, and empties node 3.
    *
    * @param checkpointFile the name of a file that the checkpoints of the tenant have
    */
   private void upgradeAllButNode3(String released, RemoteGroup acme, String checkpointFile)
       throws Exception {
-    checkpointAndDeposit(acme);
-    run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
     deposit(acme);
 
     restart(1, Jvm.CLASS_PATH);

@@ -203,8 +203,7 @@ final class ClusterWatch {
     json.put("address", address(answer.node));
     NodeReport report = answer.report;
     if (report == null || figures == null) {
-      boolean isOld = answer.failure != null && Problem.isOldVersion(answer.failure);
-      json.put("state", isOld ? "NO_DETAILS" : "MISSING");
+      json.put("state", "MISSING");
       return json;
     }
     json.put("state", report.isClosing() ? "CLOSING" : report.isReady() ? "READY" : "PROBLEM");

@@ -4,9 +4,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,21 +41,9 @@ record Problem(Level level, String title, String reason, String advice) {
   /** The most nodes or groups that a problem names. */
   private static final int MAX_NAMES = 5;
 
-  /** Whether a node has not sent its state only because its version cannot do so. */
-  static boolean isOldVersion(Throwable why) {
-    return why instanceof NodeException refused && refused.status() == Status.INVALID_NODE;
-  }
-
   /** Returns the problem of a node that has not sent its state. */
   static Problem ofMissing(Member node, Throwable why) {
     String name = "Node " + node.nodeId();
-    if (isOldVersion(why)) {
-      return new Problem(
-          Level.NOTE,
-          name + " gives no details, because it runs version 0.1.0.",
-          "",
-          "Upgrade the node to see its state here.");
-    }
     return new Problem(
         Level.ERROR,
         name + " does not answer.",

@@ -178,7 +178,6 @@ const STATES = {
   PROBLEM: ["Problem", "bad-text"],
   CLOSING: ["Closing", "warn-text"],
   MISSING: ["No answer", "bad-text"],
-  NO_DETAILS: ["No details", "warn-text"],
 };
 
 function showNode(line, node) {

@@ -9,7 +9,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
@@ -139,18 +138,6 @@ final class AdminServerTest {
     assertEquals(name, awaitState().get("cluster").getAsString());
     String withToken = request("GET /state?since=0", "Host: localhost", WITH_TOKEN);
     assertEquals(name, json(withToken).get("cluster").getAsString());
-  }
-
-  @Test
-  void aMemberOfAnOldVersionIsNotShownAsMissing() throws Exception {
-    server.close();
-    Throwable old = new NodeException(Status.INVALID_NODE, "node 9 runs version 0.1.0");
-    Node both = MissingMember.addTo(node, new Member(9, "127.0.0.1", 1), old);
-    server = AdminServer.start(both, 0);
-    JsonObject state = awaitState();
-    JsonObject member = state.getAsJsonArray("nodes").get(1).getAsJsonObject();
-    assertEquals("NO_DETAILS", member.get("state").getAsString());
-    assertTrue(state.get("problems").toString().contains("Node 9 gives no details"));
   }
 
   private JsonObject awaitState() throws Exception {

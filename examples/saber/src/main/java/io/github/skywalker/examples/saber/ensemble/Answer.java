@@ -18,15 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param card null if the server has shown none
  * @param failure the reason why there is no card
- * @param isOldVersion whether a node of version 0.2.0 has answered, which has no cards
  */
-record Answer(@Nullable Card card, String failure, boolean isOldVersion) {
+record Answer(@Nullable Card card, String failure) {
 
   /** Longer than a visit can take. Ends the wait if the network was closed before the visit. */
   private static final int LIMIT_SECONDS = 30;
 
   static Answer of(Card card) {
-    return new Answer(card, "", false);
+    return new Answer(card, "");
   }
 
   /** Visits some addresses at the same time, and waits for all results. */
@@ -46,11 +45,11 @@ record Answer(@Nullable Card card, String failure, boolean isOldVersion) {
       return of(Card.decode(note.get(LIMIT_SECONDS, TimeUnit.SECONDS)));
     } catch (ExecutionException failed) {
       Throwable cause = Throwables.getRootCause(failed);
-      return new Answer(null, String.valueOf(cause.getMessage()), Visits.isOldVersion(cause));
+      return new Answer(null, String.valueOf(cause.getMessage()));
     } catch (TimeoutException late) {
-      return new Answer(null, "it has not answered", false);
+      return new Answer(null, "it has not answered");
     } catch (IOException malformed) {
-      return new Answer(null, "its answer is not that of saber: " + malformed.getMessage(), false);
+      return new Answer(null, "its answer is not that of saber: " + malformed.getMessage());
     }
   }
 }

@@ -151,15 +151,10 @@ final class Search {
         return Optional.of(join(card, cards));
       }
     }
-    boolean hasOldVersion = round.values().stream().anyMatch(Answer::isOldVersion);
     hasListened |= isLate;
-    hasFoundEnsemble |=
-        hasOldVersion || !callers.isEmpty() || cards.stream().anyMatch(Card::hasNode);
-    if (joins && hasOldVersion && hasListened && !isOwnIdCalled && !isKnown(cards)) {
-      return Optional.of(new Decision(self, List.of(), Set.of(), others()));
-    }
+    hasFoundEnsemble |= !callers.isEmpty() || cards.stream().anyMatch(Card::hasNode);
     if (!mayFound()) {
-      waitsFor = hasListened || hasFoundEnsemble ? whyNotJoined(round, hasOldVersion) : waitsFor;
+      waitsFor = hasListened || hasFoundEnsemble ? whyNotJoined(round) : waitsFor;
       return Optional.empty();
     }
     return found(round);
@@ -211,24 +206,19 @@ final class Search {
     return nodeId;
   }
 
-  private String whyNotJoined(Map<Address, Answer> round, boolean hasOldVersion) {
+  private String whyNotJoined(Map<Address, Answer> round) {
     List<String> states = new ArrayList<>();
     round.forEach((address, answer) -> states.add(address + ": " + describe(answer)));
-    String remedy =
-        hasOldVersion
-            ? "Upgrade a server that has data, or give this server a new id and start it with"
-                + " --join."
-            : WITHOUT_MAJORITY;
     return "it can only join an ensemble that has a majority without it ("
         + String.join("; ", states)
         + "). "
-        + remedy;
+        + WITHOUT_MAJORITY;
   }
 
   private static String describe(Answer answer) {
     Card card = answer.card();
     if (card == null) {
-      return answer.isOldVersion() ? "it runs version 0.2.0" : answer.failure();
+      return answer.failure();
     }
     return card.hasNode() ? "it has data, but no majority" : "it is empty";
   }

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 class SearchTest {
 
   private static final List<Member> THREE = nodes(1, 2, 3);
-  private static final Answer DOWN = new Answer(null, "Connection refused", false);
-  private static final Answer OLD = new Answer(null, "refused", true);
+  private static final Answer DOWN = new Answer(null, "Connection refused");
 
   private final Random random = new Random(1);
 
@@ -100,13 +99,11 @@ class SearchTest {
 
   @Test
   void aServerThatHasSeenDataNeverFounds() {
-    for (Answer data : List.of(running(2, Card.Phase.STARTED), OLD)) {
-      Search third = search(3, THREE, false);
-      assertFalse(rounds(third, empty(1, THREE), data).isPresent());
-      assertFalse(rounds(third, empty(1, THREE), empty(2, THREE)).isPresent());
-      assertTrue(third.mayBeMissed());
-      assertEquals(Card.Phase.WAITING, third.card().phase());
-    }
+    Search third = search(3, THREE, false);
+    assertFalse(rounds(third, empty(1, THREE), running(2, Card.Phase.STARTED)).isPresent());
+    assertFalse(rounds(third, empty(1, THREE), empty(2, THREE)).isPresent());
+    assertTrue(third.mayBeMissed());
+    assertEquals(Card.Phase.WAITING, third.card().phase());
   }
 
   @Test
@@ -131,14 +128,13 @@ class SearchTest {
     List<Member> four = nodes(1, 2, 3, 4);
     Answer stranger = running(1, Card.Phase.READY, 2, 3);
     assertEquals(node(4), rounds(search(4, four, true), stranger).orElseThrow().self());
-    assertEquals(node(4), rounds(search(4, four, true), OLD).orElseThrow().self());
 
     Answer acquaintance = running(1, Card.Phase.READY, 2, 3, 4);
     assertNotEquals(node(4), rounds(search(4, four, true), acquaintance).orElseThrow().self());
     assertNotEquals(node(3), rounds(search(3, four, true), stranger).orElseThrow().self());
     Search called = search(4, four, true);
     called.called(node(1), 4);
-    assertFalse(rounds(called, OLD).isPresent());
+    assertNotEquals(node(4), rounds(called, stranger).orElseThrow().self());
   }
 
   @Test
