@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -137,6 +141,80 @@ final class DisputeTest {
       lab.await(0, State.SERVING);
       lab.await(1, State.SERVING);
       assertEquals(List.of(24L, 24L), List.of(lab.read(0), lab.read(1)));
+    }
+  }
+
+  /** Lets the right replica at place 2 miss some values, and a decision for place 0. */
+  private static void nameFirstWhileThirdLags(FaultyCounters lab) {
+    lab.doubling.add(0);
+    lab.write("x", 12);
+    lab.await(0, State.DISPUTED);
+    lab.awaitCounts(24, 12, 12);
+    lab.doubling.clear();
+    lab.cluster.stop(2);
+    lab.write("x", 20);
+    assertEquals(Status.OK, lab.resolve(0, 0).status());
+    Wait.seconds(10).until(() -> lab.report(0).logInstances() < 20);
+  }
+
+  @Test
+  void anOverruledReplicaKeepsTheLogForALaggingOneThatIsNamedLater() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.hook(0).loses = Envelope::hasPiece;
+      nameFirstWhileThirdLags(lab);
+      Wait.seconds(10).until(() -> lab.report(1).fetching().isPresent());
+      lab.restart(0); // Empties the values in memory.
+      lab.restart(1);
+      lab.start(2);
+      lab.await(2, State.REBUILDING);
+      Wait.seconds(10).until(() -> lab.report(2).peers().size() == 2);
+
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+
+      lab.awaitCounts(32, 32, 32);
+    }
+  }
+
+  @Test
+  void aReplicaFromWhichNoLogLeadsToThePresentCannotBeNamed() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      nameFirstWhileThirdLags(lab);
+      lab.awaitCounts(44, 44, 12);
+      lab.write("x", 50);
+      Wait.seconds(10).until(() -> lab.report(1).logInstances() < 50);
+      List<HookedWorld> senders = List.of(lab.hook(0), lab.hook(1));
+      senders.forEach(world -> world.loses = Envelope::hasPiece);
+      lab.start(2);
+      lab.await(2, State.REBUILDING);
+      Wait.seconds(10).until(() -> lab.report(2).peers().size() == 2);
+
+      ControlResult refused = lab.resolve(2, 2);
+
+      assertEquals(Status.CONFLICT, refused.status());
+      assertTrue(refused.detail().contains("no member has"), refused.detail());
+      senders.forEach(world -> world.loses = message -> false);
+      lab.awaitCounts(94, 94, 94);
+    }
+  }
+
+  @Test
+  void theEmptySuccessorOfTheNamedNodeIsUnreadyUntilTheGroupHasAState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.hook(2).loses = Envelope::hasPiece;
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      lab.cluster.loseDisk(2);
+      lab.cluster.worlds.remove(2);
+      lab.start(2);
+      Node successor = lab.cluster.node(2);
+
+      VirtualBed.pass(Duration.ofSeconds(15));
+
+      assertFalse(successor.health().isReady());
+      assertTrue(successor.health().toString().contains("resolve-dispute"));
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      successor.ready().join();
+      assertEquals(24, lab.read(2));
     }
   }
 

@@ -166,6 +166,16 @@ final class FaultyCounters implements AutoCloseable {
     start(place);
   }
 
+  /** Restarts a node with a world whose messages a test can lose. */
+  HookedWorld hook(int place) throws IOException {
+    HookedWorld world = new HookedWorld();
+    cluster.stop(place);
+    cluster.worlds.put(place, world);
+    start(place);
+    cluster.node(place).ready().join();
+    return world;
+  }
+
   void write(String command, int times) {
     for (int i = 0; i < times; i++) {
       assertEquals(Status.OK, client.group("g").propose(command.getBytes(UTF_8)).join().status());

@@ -8,11 +8,13 @@ import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.Waiters;
+import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +36,7 @@ public final class Disputes {
   private final GroupContext context;
   private final LifeLoop life;
   private final ReplicaSurvey survey;
-  private final List<Integer> fullMembers;
+  private final MemberRoles roles;
 
   /** Null if the node keeps its data in memory, or the nodes answer no surveys. */
   private final @Nullable GroupCheckpoints kept;
@@ -43,12 +45,12 @@ public final class Disputes {
       GroupContext context,
       LifeLoop life,
       ReplicaSurvey survey,
-      List<Integer> fullMembers,
+      MemberRoles roles,
       @Nullable GroupCheckpoints kept) {
     this.context = context;
     this.life = life;
     this.survey = survey;
-    this.fullMembers = fullMembers;
+    this.roles = roles;
     this.kept = kept;
   }
 
@@ -77,10 +79,10 @@ public final class Disputes {
   /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
   public CompletableFuture<ControlResult> resolve(int node) {
     // A member that was replaced during an outage may have the only right state.
-    if (!fullMembers.contains(node) && !life.view().dispute().involves(node)) {
+    if (!roles.full().contains(node) && !life.view().dispute().involves(node)) {
       return result(
           Status.INVALID_NODE,
-          "node " + node + " has no state of the group. Name one of the nodes " + fullMembers);
+          "node " + node + " has no state of the group. Name one of the nodes " + roles.full());
     }
     GroupCheckpoints files = kept;
     if (files == null || life.view().hasEnded()) {
@@ -144,7 +146,10 @@ public final class Disputes {
       return announce(node, files);
     }
     MachinesTold named = answers.get(node);
-    if (named == null || named.getIsRevocable() || !Evidence.UNKNOWN.equals(known.evidence())) {
+    boolean canCatchUp = !lagBehindAllLogs(List.of(node), answers);
+    if (named == null
+        || (named.getIsRevocable() && canCatchUp)
+        || !Evidence.UNKNOWN.equals(known.evidence())) {
       return decide(node, answers, files);
     }
     List<Integer> keepers =
@@ -161,7 +166,42 @@ public final class Disputes {
                 last.passed(),
                 last.named()),
             null));
-    return ask().thenCompose(told -> tooLate(node, last));
+    return ask()
+        .thenCompose(told -> named.getIsRevocable() ? cannotCatchUp(node) : tooLate(node, last));
+  }
+
+  /**
+   * Returns whether the states of some nodes can never catch up, because the other members have
+   * deleted values that they lack. A witness or a silent node may have these values.
+   */
+  private boolean lagBehindAllLogs(List<Integer> keepers, Map<Integer, MachinesTold> answers) {
+    if (!roles.witnesses().isEmpty()
+        || !answers.keySet().containsAll(roles.full())
+        || !answers.keySet().containsAll(keepers)) {
+      return false;
+    }
+    long reached =
+        keepers.stream().map(answers::get).mapToLong(MachinesTold::getChosenUpTo).max().orElse(0);
+    List<MachinesTold> logs =
+        answers.values().stream()
+            .sorted(Comparator.comparingLong(MachinesTold::getDeletedUpTo))
+            .toList();
+    for (MachinesTold each : logs) {
+      if (each.getDeletedUpTo() > reached) {
+        return true;
+      }
+      reached = Math.max(reached, each.getChosenUpTo());
+    }
+    return false;
+  }
+
+  private static CompletableFuture<ControlResult> cannotCatchUp(int node) {
+    return result(
+        Status.CONFLICT,
+        "the state of node "
+            + node
+            + " lags, and no member has the log that leads from it to the present. Name another"
+            + " node");
   }
 
   private static boolean isOverruled(MachinesTold answer) {
@@ -223,6 +263,9 @@ public final class Disputes {
     List<Integer> alike =
         known.isOpen() ? known.keepersWith(node) : nodes(answers, each -> !isOverruled(each));
     List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
+    if (lagBehindAllLogs(keepers, answers)) {
+      return cannotCatchUp(node);
+    }
     List<Integer> tooOld =
         nodes(answers, each -> !each.hasDispute() && known.isOpen()).stream()
             .filter(each -> !keepers.contains(each))

@@ -145,7 +145,8 @@ public final class Group {
             },
             results);
     applier.skip(skips);
-    this.survey = new ReplicaSurvey(context, services, this::view, life, applier);
+    this.survey =
+        new ReplicaSurvey(context, services, this::view, status::coveredUpTo, life, applier);
     this.reads =
         new GroupReads(
             context,
@@ -312,7 +313,7 @@ public final class Group {
   }
 
   public Disputes disputes() {
-    return new Disputes(context, life, survey, roles().full(), services.canRepair() ? kept : null);
+    return new Disputes(context, life, survey, roles(), services.canRepair() ? kept : null);
   }
 
   public FailedCommands failedCommands() {

@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ public final class ReplicaSurvey {
   private final NodeServices services;
   private final NodeServices.Peers peers;
   private final Supplier<GroupView> group;
+  private final LongSupplier coveredUpTo;
   private final LifeLoop life;
   private final Applier applier;
   private final Inquiries<MachinesTold> inquiries;
@@ -61,12 +63,14 @@ public final class ReplicaSurvey {
       GroupContext context,
       NodeServices services,
       Supplier<GroupView> group,
+      LongSupplier coveredUpTo,
       LifeLoop life,
       Applier applier) {
     this.context = context;
     this.services = services;
     this.peers = services.peers();
     this.group = group;
+    this.coveredUpTo = coveredUpTo;
     this.life = life;
     this.applier = applier;
     this.inquiries =
@@ -337,10 +341,12 @@ public final class ReplicaSurvey {
     LifeView before = life.view();
     MachinesTold.Builder state = MachinesTold.newBuilder().setAppliedUpTo(applier.appliedUpTo());
     long chosenUpTo = group.get().chosenUpTo();
+    long cleanedUpTo = services.resources().storage().log().cleanedUpTo(context.options().id());
     LifeView present = before.isStopped() ? before : life.view();
     state
         .setChosenUpTo(chosenUpTo)
         .setSkips(ByteString.copyFrom(applier.skips().encode()))
+        .setDeletedUpTo(Math.max(coveredUpTo.getAsLong(), cleanedUpTo))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
         .setFollowsAllDecisions(true)

@@ -61,9 +61,9 @@ public record LifeView(
     return dispute.isOpen();
   }
 
-  /** Returns whether the log may lead to the only right state. Rules H8, K7. */
+  /** Returns whether the log may lead to the only right state. Rules H8, H9, K7. */
   public boolean keepsLog() {
-    return dispute.isOpen() || !dispute.waiters().isEmpty();
+    return dispute.isOpen() || dispute.isOverruled() || !dispute.waiters().isEmpty();
   }
 
   /** Returns whether the machines run, and serve nothing because a majority has another digest. */

@@ -142,6 +142,11 @@ final class Arrival {
       return prefix
           + " are in dispute, so the next node that closes could end the only right state."
           + " See \"skywalker dispute\", and decide with \"skywalker resolve-dispute\"";
+    } else if (row != null && hasOnlyFaultyStates(row)) {
+      return prefix
+          + " lack a member, and have no working state to copy. Start their other members. If the"
+          + " state that a decision has named is lost, name another one with \"skywalker"
+          + " resolve-dispute\". Otherwise restore or delete these groups";
     }
     return prefix
         + " still lack a member. \"skywalker moves\" shows the copies, and \"skywalker status\""
@@ -150,6 +155,12 @@ final class Arrival {
 
   private boolean isDisputed(CatalogGroup row) {
     return view.copies(row).stream().anyMatch(copy -> copy.condition() == StateCondition.DISPUTED);
+  }
+
+  private boolean hasOnlyFaultyStates(CatalogGroup row) {
+    List<Copy> copies = view.copies(row);
+    return copies.stream().anyMatch(Copy::isImpaired)
+        && copies.stream().noneMatch(Copy::mayBeRight);
   }
 
   /** Whether the state of a member would end with its node, if that closed now. */
@@ -229,22 +240,16 @@ final class Arrival {
     return !isGone(node, row) && !view.hasFailed(node, row.getId());
   }
 
-  /** A member that is only silent may have the state for which the others wait. */
-  private boolean mayBringState(Copy copy, CatalogGroup row) {
-    return copy.condition() == StateCondition.UNKNOWN && mayReturn(copy.node(), row);
-  }
-
   /**
    * Whether a group can get no member without a recovery, so that it must not keep the node out of
-   * service. A group that waits at a command can be moved, and the next stop would destroy it.
+   * service. A group with a majority can be repaired whatever its states are, and the next stop
+   * would destroy it.
    */
   private boolean isBroken(CatalogGroup row) {
     List<Copy> copies = view.copies(row);
     long mayVote =
         copies.stream().filter(copy -> copy.votes() || mayReturn(copy.node(), row)).count();
-    boolean hasNoState =
-        copies.stream().anyMatch(copy -> copy.condition() == StateCondition.FAULTY)
-            && copies.stream().noneMatch(copy -> copy.mayBeRight() || mayBringState(copy, row));
-    return 2 * mayVote <= copies.size() || hasNoState || FailedMembers.isGivenUp(row);
+
+    return 2 * mayVote <= copies.size() || FailedMembers.isGivenUp(row);
   }
 }
