@@ -180,7 +180,7 @@ public final class ManagedOptions {
   }
 
   /**
-   * The time without progress after which a move is cancelled. Progress is a further mebibyte of a
+   * The time without progress after which a move is cancelled. Progress is a further piece of a
    * checkpoint, or a lag of the new replica that is smaller than ever before. Its target then gets
    * no move of that group for the same time, so the group goes to another node if there is one.
    * Each timeout of a group doubles the time for its next move.

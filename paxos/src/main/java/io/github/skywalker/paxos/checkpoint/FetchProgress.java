@@ -19,22 +19,22 @@ public final class FetchProgress {
   /** A refusal for lack of room is repeated within this time while its cause lasts. */
   private static final long REFUSAL_NANOS = 10_000_000_000L;
 
-  private final Map<Integer, Long> mebibytes = new ConcurrentSkipListMap<>();
+  private final Map<Integer, Long> bytes = new ConcurrentSkipListMap<>();
   private final Multiset<Integer> loads = ConcurrentHashMultiset.create();
   private final AtomicLong arrivingBytes = new AtomicLong();
   private volatile @Nullable Long refusedAt;
 
-  /** Returns the whole mebibytes of a transfer that are done; 0 if there is no transfer. */
-  public static long mebibytesOf(GroupReport.@Nullable Fetching transfer) {
-    return transfer == null ? 0 : transfer.doneBytes() >> 20;
+  /** Returns the bytes of a transfer that are done; 0 if there is no transfer. */
+  public static long bytesOf(GroupReport.@Nullable Fetching transfer) {
+    return transfer == null ? 0 : transfer.doneBytes();
   }
 
   void set(int group, GroupReport.@Nullable Fetching transfer) {
-    long done = mebibytesOf(transfer);
+    long done = bytesOf(transfer);
     if (done == 0) {
-      mebibytes.remove(group);
+      bytes.remove(group);
     } else {
-      mebibytes.put(group, done);
+      bytes.put(group, done);
     }
   }
 
@@ -54,8 +54,8 @@ public final class FetchProgress {
     return arrivingBytes.get();
   }
 
-  void addArriving(long bytes) {
-    arrivingBytes.addAndGet(bytes);
+  void addArriving(long more) {
+    arrivingBytes.addAndGet(more);
   }
 
   void noteLackOfRoom(long nanos) {
@@ -68,8 +68,8 @@ public final class FetchProgress {
     return last != null && nanos - last < REFUSAL_NANOS;
   }
 
-  /** Returns a view of the values of {@link #mebibytesOf} that are not 0, by group. */
-  public Map<Integer, Long> mebibytes() {
-    return Collections.unmodifiableMap(mebibytes);
+  /** Returns a view of the values of {@link #bytesOf} that are not 0, by group. */
+  public Map<Integer, Long> bytes() {
+    return Collections.unmodifiableMap(bytes);
   }
 }

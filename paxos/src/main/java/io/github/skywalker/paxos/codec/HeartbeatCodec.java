@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.codec;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Maps;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
@@ -145,13 +146,21 @@ public final class HeartbeatCodec {
 
   /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
   public static Envelope withFetched(
-      Envelope encoded, Map<Integer, Long> mebibytes, Set<Integer> loading) {
+      Envelope encoded, Map<Integer, Long> bytes, Set<Integer> loading) {
     return encoded.toBuilder()
         .setHeartbeat(
             encoded.getHeartbeat().toBuilder()
-                .putAllFetchedMebibytes(mebibytes)
+                .putAllFetchedBytes(bytes)
+                .putAllFetchedMebibytes(Maps.transformValues(bytes, each -> each >> 20))
                 .addAllLoading(loading))
         .build();
+  }
+
+  /** Returns the bytes that the sender has fetched, by group. Version 0.6.0 tells mebibytes. */
+  public static Map<Integer, Long> fetchedBytes(io.github.skywalker.proto.Heartbeat encoded) {
+    return encoded.getFetchedMebibytesCount() > encoded.getFetchedBytesCount()
+        ? Maps.transformValues(encoded.getFetchedMebibytesMap(), each -> each << 20)
+        : encoded.getFetchedBytesMap();
   }
 
   private static io.github.skywalker.proto.LinkReport.Builder write(LinkReport links) {

@@ -253,8 +253,8 @@ final class HeartbeatLoop {
     if (stopped) {
       encoded = HeartbeatCodec.asLast(encoded);
     }
-    if (!fetched.mebibytes().isEmpty() || !fetched.loading().isEmpty()) {
-      encoded = HeartbeatCodec.withFetched(encoded, fetched.mebibytes(), fetched.loading());
+    if (!fetched.bytes().isEmpty() || !fetched.loading().isEmpty()) {
+      encoded = HeartbeatCodec.withFetched(encoded, fetched.bytes(), fetched.loading());
     }
     if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
       encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
@@ -386,7 +386,7 @@ final class HeartbeatLoop {
       peerGroups.setClosed(from, fromBoot);
     }
     peerGroups.setFetched(
-        from, fromBoot, encoded.getFetchedMebibytesMap(), encoded.getLoadingList());
+        from, fromBoot, HeartbeatCodec.fetchedBytes(encoded), encoded.getLoadingList());
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;

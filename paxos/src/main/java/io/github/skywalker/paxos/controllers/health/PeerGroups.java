@@ -94,7 +94,7 @@ public final class PeerGroups {
     /** Whether the peer has failed to open some of its managed groups. */
     volatile boolean cannotOpen;
 
-    /** The mebibytes that the peer has fetched of checkpoints, by group. */
+    /** The bytes that the peer has fetched of checkpoints, by group. */
     volatile Map<Integer, Long> fetched = Map.of();
 
     /** The groups in which the peer verifies or loads a received checkpoint. */
@@ -205,11 +205,11 @@ public final class PeerGroups {
     return peer != null && peer.hasClosed;
   }
 
-  /** Notes the mebibytes that a peer has fetched of checkpoints, by group, and its loads. */
-  public void setFetched(int node, int boot, Map<Integer, Long> mebibytes, List<Integer> loading) {
+  /** Notes the bytes that a peer has fetched of checkpoints, by group, and its loads. */
+  public void setFetched(int node, int boot, Map<Integer, Long> bytes, List<Integer> loading) {
     Peer peer = peers.get(node);
     if (peer != null && peer.boot == boot) {
-      peer.fetched = mebibytes;
+      peer.fetched = bytes;
       peer.loading = loading;
     }
   }
@@ -220,8 +220,8 @@ public final class PeerGroups {
     return peer != null && peer.loading.contains(group);
   }
 
-  /** Returns the mebibytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */
-  public long fetchedMebibytes(int node, int group) {
+  /** Returns the bytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */
+  public long fetchedBytes(int node, int group) {
     Peer peer = peers.get(node);
     return peer == null ? 0 : peer.fetched.getOrDefault(group, 0L);
   }

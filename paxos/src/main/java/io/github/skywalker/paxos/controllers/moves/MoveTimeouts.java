@@ -33,7 +33,7 @@ final class MoveTimeouts implements Setbacks {
 
   /** The best positions of one move. A target that repeats its work makes no progress. */
   private static final class Progress {
-    long fetchedMebibytes;
+    long fetchedBytes;
     long learnedUpTo;
     long lag = Long.MAX_VALUE;
 
@@ -48,9 +48,9 @@ final class MoveTimeouts implements Setbacks {
       boolean mayLoad =
           loadedSince != null && (now - loadedSince) / (LOAD_TIMEOUTS - 1) < allowedNanos;
       long behind = Math.max(0, position.chosenUpTo() - position.learnedUpTo());
-      boolean hasFetched = position.fetchedMebibytes() > fetchedMebibytes;
+      boolean hasFetched = position.fetchedBytes() > fetchedBytes;
       boolean hasGained = position.learnedUpTo() > learnedUpTo && behind < lag;
-      fetchedMebibytes = Math.max(fetchedMebibytes, position.fetchedMebibytes());
+      fetchedBytes = Math.max(fetchedBytes, position.fetchedBytes());
       learnedUpTo = Math.max(learnedUpTo, position.learnedUpTo());
       lag = hasGained ? behind : lag;
       return hasFetched || hasGained || (position.isLoading() && mayLoad);

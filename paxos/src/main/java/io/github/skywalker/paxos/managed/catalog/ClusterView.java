@@ -228,12 +228,11 @@ public final class ClusterView {
     Group own = target == self ? local(row.getId()) : null;
     GroupCheckpointing parts = own == null ? null : own.checkpointing();
     if (parts != null) {
-      long fetched = FetchProgress.mebibytesOf(parts.fetching().progress());
+      long fetched = FetchProgress.bytesOf(parts.fetching().progress());
       return new MovePosition(fetched, parts.loading().isBusy(), learned, chosen);
     }
     boolean isLoading = isUp(target) && peers.isLoading(target, row.getId());
-    return new MovePosition(
-        peers.fetchedMebibytes(target, row.getId()), isLoading, learned, chosen);
+    return new MovePosition(peers.fetchedBytes(target, row.getId()), isLoading, learned, chosen);
   }
 
   /** Whether a node has opened a replica of a group, as far as it has reported. */

@@ -3,10 +3,10 @@ package io.github.skywalker.paxos.managed.catalog;
 /**
  * How far the target of a move has come.
  *
- * @param fetchedMebibytes the part of a checkpoint that it has fetched
+ * @param fetchedBytes the part of a checkpoint that it has fetched
  * @param isLoading whether it verifies or loads that checkpoint, which shows no progress
  * @param learnedUpTo the last instance that it knows
  * @param chosenUpTo the last instance that any member knows
  */
 public record MovePosition(
-    long fetchedMebibytes, boolean isLoading, long learnedUpTo, long chosenUpTo) {}
+    long fetchedBytes, boolean isLoading, long learnedUpTo, long chosenUpTo) {}
