@@ -2,7 +2,6 @@ package example;
 
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.paxos.PaxosNode;
@@ -17,8 +16,7 @@ class Payday {
               engine, data.resolve("banks"), (group, disk) -> group.machine(new Bank(disk)));
       ManagedOptions managed =
           ManagedOptions.builder().address(address).join(address).groupType("bank", banks).build();
-      try (Node node =
-          PaxosNode.start(NodeOptions.builder().dataDirectory(data).managed(managed).build())) {
+      try (Node node = PaxosNode.start(data, managed)) {
         node.ready().get();
         var north = Bank.CODECS.on(node.group("north")); // The same with client.group("north").
         north.handle().create("bank", 1).get();

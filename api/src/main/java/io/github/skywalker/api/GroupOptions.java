@@ -342,10 +342,14 @@ public final class GroupOptions {
   }
 
   /**
-   * The number of instances between two comparisons of the state with other nodes. The states are
-   * compared after each instance that is a multiple of this number, if a machine offers a {@link
-   * StateMachine#stateDigest}. Set it to the same value on all nodes, because only digests of the
-   * same instance are compared.
+   * The least number of instances between two comparisons of the state with other nodes, if a
+   * machine offers a {@link StateMachine#stateDigest}. States are compared only after instances
+   * that are multiples of this number. A node leaves a multiple out while it still computes an
+   * earlier digest, or when digests have used up their share of the processor time. So a large
+   * state is compared less often.
+   *
+   * <p>Set it to the same value on all nodes, because only digests of the same instance are
+   * compared.
    *
    * <p>Default: 100,000, like {@link #checkpointInstances}, because a digest reads the whole state.
    * Decrease it if digests are cheap, to find differences sooner.

@@ -11,7 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running node of a cluster. It hosts any number of groups.
+ * A running node of a cluster. It hosts any number of groups. {@code PaxosNode.start} starts one.
+ *
+ * <p>A <i>managed</i> group has a name, and the cluster chooses its members. Begin with {@link
+ * #group}, which creates such a group. {@link #propose} and {@link #query} reach it from every
+ * node, by the id that {@link GroupHandle#create} returns. A <i>static</i> group has the id and the
+ * members of its {@link GroupOptions}, and is reached only from the nodes that host it.
+ *
+ * <p>The other calls with the id of a group, such as {@link #read}, {@link #report} and {@link
+ * #master}, need a replica on this node. The replica of a managed group can move to another node at
+ * any time.
  *
  * <p>Thread: any. No method blocks, except {@link #close()} and {@link #close(Duration)}. The
  * futures that the methods return are completed on the callback executor. If a call is refused, its
@@ -32,7 +41,10 @@ public interface Node extends AutoCloseable {
     return "";
   }
 
-  /** The ids of the groups that are open on this node. */
+  /**
+   * The ids of the groups that have an open replica on this node. {@link Catalog#layout} has all
+   * managed groups.
+   */
   SortedSet<Integer> groups();
 
   /**
@@ -48,8 +60,8 @@ public interface Node extends AutoCloseable {
 
   /**
    * Proposes a value. If it is chosen, the group's state machine executes it exactly once on every
-   * node. All nodes execute the values of a group in the same order. Values that were proposed on
-   * this node are executed in the order of the calls.
+   * replica. All replicas execute the values of a group in the same order. Values that were
+   * proposed on this node are executed in the order of the calls.
    *
    * <p>A managed group takes proposals on every node. If this node is not a member, it sends them
    * to the master. The result then has an output only if that is a {@code byte[]}, and a proposal

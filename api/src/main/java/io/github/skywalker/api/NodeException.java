@@ -1,7 +1,10 @@
 package io.github.skywalker.api;
 
-/** A failed call on a node. Its {@link #status} tells the caller what to do next. */
-public final class NodeException extends RuntimeException {
+/**
+ * A failed call on a node or a client. Its {@link #status} tells the caller what to do next. Only
+ * the subclass {@link NoOutputException} reports a command that was executed.
+ */
+public class NodeException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 

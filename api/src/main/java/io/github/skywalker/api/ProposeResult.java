@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param status the outcome
  * @param instance the instance in which the proposal was executed; 0 if it was not executed, or the
  *     instance is unknown
- * @param output the value that {@link StateMachine#execute} returned on this node. It is null if
- *     the status is not {@link Status#OK}, and if this node loaded a checkpoint instead of
- *     executing the proposal.
+ * @param output the value that {@link StateMachine#execute} has returned. Only a {@code byte[]}
+ *     reaches a client, or a node that is no member of a managed group. It is null if the status is
+ *     not {@link Status#OK}, or if the output is lost.
  * @param master the present master, if the proposal was refused and the master is known
  * @param detail an explanation for logs; empty if the status needs none
  * @param isOutputKnown whether {@code output} is that of the machine. If the status is {@link
@@ -43,5 +43,31 @@ public record ProposeResult(
   /** Returns {@code status().fate()}. */
   public Status.Fate fate() {
     return status.fate();
+  }
+
+  /**
+   * Returns the output of a machine that returns bytes. The array is not copied.
+   *
+   * @throws NoOutputException if the command was executed, but its output is lost or is no {@code
+   *     byte[]}
+   * @throws NodeException with the status of the proposal, if that is not {@link Status#OK}
+   */
+  public byte[] outputBytes() {
+    if (status != Status.OK) {
+      throw new NodeException(
+          status,
+          "The proposal has ended with " + status + (detail.isEmpty() ? "" : ": " + detail));
+    }
+    if (!isOutputKnown) {
+      throw new NoOutputException(
+          "The command was executed, but its result is lost; query the state instead");
+    }
+    if (!(output instanceof byte[] bytes)) {
+      throw new NoOutputException(
+          "The command was executed, but the machine has returned "
+              + (output == null ? "null" : "a " + output.getClass().getName())
+              + " instead of a byte[]; check the group and the machine id");
+    }
+    return bytes;
   }
 }

@@ -57,8 +57,8 @@ public interface StateMachine {
    * Executes one value.
    *
    * @param execution the value, with its instance and origin
-   * @return the output for the callback of the proposal, on the node where it was proposed; may be
-   *     null
+   * @return the output for the callback of the proposal; may be null. Return a {@code byte[]},
+   *     because other objects reach neither a client nor another node.
    * @throws Exception if the machine has a fault. The group then serves nothing on this node,
    *     because the state of the machine is unknown, and its {@link GroupListener} receives the
    *     reason. See {@link ClusterControl#failedCommand}. For an operation that is invalid for the
@@ -230,10 +230,11 @@ public interface StateMachine {
   }
 
   /**
-   * Captures the current state for a comparison between the nodes. It is called after every {@link
-   * GroupOptions#digestInstances}th instance, on all nodes at the same instances. Like {@link
-   * Checkpoint#capture} it must be fast, because the execution waits for it: take a reference to
-   * immutable data or a snapshot, and leave the computation to {@link StateDigest#compute}.
+   * Captures the current state for a comparison between the nodes. It is called only after
+   * instances that are multiples of {@link GroupOptions#digestInstances}, and a node may leave some
+   * of them out. Like {@link Checkpoint#capture} it must be fast, because the execution waits for
+   * it: take a reference to immutable data or a snapshot, and leave the computation to {@link
+   * StateDigest#compute}.
    *
    * <p>If the digests of two nodes differ, the machine is not deterministic, or a node has lost a
    * part of its state. Each node logs an error with the group, the instance and the nodes, and

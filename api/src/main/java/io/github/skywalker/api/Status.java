@@ -4,24 +4,33 @@ package io.github.skywalker.api;
  * The outcome of a proposal. Its {@link #fate} tells whether the proposal takes effect, and {@link
  * #retry} what the caller can do next.
  *
- * <p>Refusals arrive immediately, outside the order of submission: {@link #NOT_MASTER}, {@link
- * #INVALID_NODE}, {@link #UNAVAILABLE}, {@link #OVERLOADED}, {@link #TOO_LARGE}, and {@link
- * #CONFLICT} if this node detects it. All other results arrive in the order of submission.
+ * <p>If the node or client on which you propose refuses the proposal itself, the result arrives
+ * immediately, outside the order of submission. Such a refusal is {@link #NOT_MASTER}, {@link
+ * #INVALID_NODE}, {@link #UNAVAILABLE}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link
+ * #CONFLICT}. All other results arrive in the order of submission.
  */
 public enum Status {
-  /** The proposal was chosen, and the machine on this node has executed it. */
+  /**
+   * The proposal was chosen and executed. In a static group, the machine on this node contains its
+   * effect. In a managed group, another node may have executed it, so a {@link
+   * ReadConsistency#LOCAL} read can still miss it.
+   */
   OK(Fate.APPLIED, Retry.NEVER),
-  /** This node is not the master, and {@link GroupOptions#forwardToMaster} is false. */
+  /**
+   * This node is not the master of a static group, and {@link GroupOptions#forwardToMaster} is
+   * false.
+   */
   NOT_MASTER(Fate.NEVER, Retry.ELSEWHERE),
   /**
-   * The group does not exist, or this node does not host it or is no member of it. The detail tells
-   * which.
+   * The group does not exist, or the node or client is closed. For a static group, also: this node
+   * does not host it or is no member of it. The detail tells which.
    */
   INVALID_NODE(Fate.NEVER, Retry.ELSEWHERE),
   /**
    * The group had halted or was closed on this node before it accepted the proposal, or pauses
-   * there because the disk is nearly full or does not answer. Propose at another node. Also the
-   * result of a proposal to a new machine that not all members have yet, or with a {@link
+   * there because the disk is nearly full or does not answer. Propose at another node, or later.
+   * Also the result if the node or client has closed before it sent the proposal, and of a proposal
+   * to a new machine that not all members have yet, or with a {@link
    * ProposeOptions#requiredVersion} that the group has not reached. The detail names these members.
    */
   UNAVAILABLE(Fate.NEVER, Retry.ELSEWHERE),
@@ -40,9 +49,9 @@ public enum Status {
   /** The value is larger than {@link GroupOptions#maxProposalBytes}. */
   TOO_LARGE(Fate.NEVER, Retry.NEVER),
   /**
-   * The proposal will not be executed. Either its timeout passed and the group agreed to cancel it,
-   * or another process with the id of this node has used its sequence number. The detail says
-   * which.
+   * The proposal will not be executed. Its timeout passed or its condition became false, and it was
+   * cancelled. Or an operator has skipped it, its request id is ahead of the time of the group, or
+   * another process with the id of this node has used its sequence number. The detail says which.
    */
   CANCELLED(Fate.NEVER, Retry.LATER),
   /**
@@ -54,11 +63,14 @@ public enum Status {
   /** The timeout passed, and it is unknown whether the proposal was or will be executed. */
   TIMEOUT(Fate.UNKNOWN, Retry.ELSEWHERE),
   /**
-   * The group halted on this node before the outcome was known, because of damage, a disk error or
-   * a fault of a state machine.
+   * The group halted on this node, or a managed group on its members, before the outcome was known,
+   * because of damage, a disk error or a fault of a state machine.
    */
   HALTED(Fate.UNKNOWN, Retry.ELSEWHERE),
-  /** The node was closed, or the group was removed from it, before the outcome was known. */
+  /**
+   * The node or client was closed, or the group was deleted or removed from this node, before the
+   * outcome was known.
+   */
   STOPPED(Fate.UNKNOWN, Retry.ELSEWHERE);
 
   /** Whether a proposal takes effect. {@link Status#retry} tells when another attempt is useful. */

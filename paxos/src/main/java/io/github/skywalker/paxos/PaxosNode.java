@@ -59,6 +59,7 @@ import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -78,9 +79,9 @@ import org.jspecify.annotations.Nullable;
  * A node, which hosts the groups of one process. This class implements the {@link Node} interface:
  * it passes each call to a {@link Group} or to another part of the node.
  *
- * <p>{@link #start} opens the data directory and the groups. It builds the node in three stages:
- * {@link NodeResources}, {@link NodePeers} and {@link NodeGroups}. {@link NodeShutdown} closes
- * them.
+ * <p>{@link #start(NodeOptions)} opens the data directory and the groups. It builds the node in
+ * three stages: {@link NodeResources}, {@link NodePeers} and {@link NodeGroups}. {@link
+ * NodeShutdown} closes them.
  */
 public final class PaxosNode implements Node {
 
@@ -142,6 +143,14 @@ public final class PaxosNode implements Node {
       options.groups().forEach(group -> MachineLife.discard(group.id(), group.machines()));
       throw failed;
     }
+  }
+
+  /**
+   * Starts a node of a managed cluster, with the defaults of all other {@link NodeOptions}. See
+   * {@link #start(NodeOptions)}.
+   */
+  public static Node start(Path dataDirectory, ManagedOptions cluster) throws IOException {
+    return start(NodeOptions.builder().dataDirectory(dataDirectory).managed(cluster).build());
   }
 
   private static Node start(NodeOptions options, World world) throws IOException {

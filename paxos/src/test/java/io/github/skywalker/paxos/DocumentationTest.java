@@ -125,9 +125,10 @@ final class DocumentationTest {
 
   @Test
   void theDependencyHasTheVersionOfThisBuild() throws IOException {
-    String page = Files.readString(GETTING_STARTED, UTF_8);
-
-    assertTrue(page.contains("<version>" + Version.CURRENT + "</version>"), Version.CURRENT);
+    for (Path page : List.of(ROOT.resolve("README.md"), GETTING_STARTED)) {
+      String version = "<version>" + Version.CURRENT + "</version>";
+      assertTrue(Files.readString(page, UTF_8).contains(version), page + " lacks " + version);
+    }
   }
 
   @Test

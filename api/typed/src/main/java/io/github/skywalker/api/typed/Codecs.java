@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.NoOutputException;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -97,26 +98,13 @@ public final class Codecs<C, Q, R> {
    * Returns the result of a proposed command.
    *
    * @throws RefusedException if the machine has refused the command, or could not decode it
-   * @throws NodeException with the status of the proposal, if it has no output that can be decoded.
-   *     With {@link Status#OK}, the command was executed, and must not be proposed again.
+   * @throws NoOutputException if the command was executed, but its result is lost or cannot be
+   *     decoded
+   * @throws NodeException with the status of the proposal, if that has failed
    */
   public R result(ProposeResult proposal) {
-    if (proposal.status() != Status.OK) {
-      throw new NodeException(
-          proposal.status(),
-          "The proposal has ended with "
-              + proposal.status()
-              + (proposal.detail().isEmpty() ? "" : ": " + proposal.detail()));
-    }
-    if (!proposal.isOutputKnown()) {
-      throw new NodeException(
-          Status.OK, "The command was executed, but its result is lost; query the state instead");
-    }
-    if (!(proposal.output() instanceof byte[] output)) {
-      throw notTyped();
-    }
     try {
-      return result(output);
+      return result(proposal.outputBytes());
     } catch (RefusedException refused) {
       throw RefusedException.DISKS_ARE_FULL.equals(refused.getMessage())
               && !proposal.detail().isEmpty()
@@ -129,21 +117,21 @@ public final class Codecs<C, Q, R> {
    * Returns the result in the answer to a query, or in the output of a command.
    *
    * @throws RefusedException if the machine has refused the request, or could not decode it
-   * @throws NodeException with {@link Status#OK}, if the bytes cannot be decoded
+   * @throws NoOutputException if the bytes cannot be decoded
    */
   public R result(byte[] answer) {
     if (startsWith(answer, refusalPrefix)) {
       throw new RefusedException(new String(withoutPrefix(refusalPrefix, answer), UTF_8));
     }
     if (!startsWith(answer, resultPrefix)) {
-      throw notTyped();
+      throw new NoOutputException(
+          "The reply is not that of a TypedMachine; check the group and the machine id");
     }
     try {
       return results.decode(withoutPrefix(resultPrefix, answer));
     } catch (IOException | RuntimeException invalid) {
-      NodeException failure =
-          new NodeException(
-              Status.OK,
+      NoOutputException failure =
+          new NoOutputException(
               "The machine has replied, but its result cannot be decoded; use the codecs of the"
                   + " machine. The error was: "
                   + invalid);
@@ -183,11 +171,6 @@ public final class Codecs<C, Q, R> {
       return Status.Fate.NEVER;
     }
     return startsWith(reply.output(), resultPrefix) ? Status.Fate.APPLIED : Status.Fate.UNKNOWN;
-  }
-
-  private static NodeException notTyped() {
-    return new NodeException(
-        Status.OK, "The reply is not that of a TypedMachine; check the group and the machine id");
   }
 
   /**

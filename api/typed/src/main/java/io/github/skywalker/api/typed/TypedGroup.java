@@ -3,10 +3,12 @@ package io.github.skywalker.api.typed;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NoOutputException;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,9 +17,18 @@ import java.util.concurrent.CompletionException;
  * A {@link GroupHandle} with the types of a {@link TypedMachine}, in a node or in a client. See
  * {@link Codecs#on}.
  *
- * <p>The futures fail with {@link RefusedException} if the machine has refused the request, and
- * otherwise with {@link NodeException}. The fate of its status tells whether a command was
- * executed. Thread: any. No method blocks.
+ * <p>The futures fail with one of these exceptions:
+ *
+ * <ul>
+ *   <li>{@link RefusedException}: the machine has refused the request.
+ *   <li>{@link NoOutputException}: the command was executed, but its result is lost or cannot be
+ *       decoded.
+ *   <li>Another {@link NodeException}: the request has failed. The fate of its status tells whether
+ *       a command may still be executed. A query whose answer cannot be decoded has {@link
+ *       Status#CONFLICT}.
+ * </ul>
+ *
+ * <p>Thread: any. No method blocks.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
@@ -76,11 +87,23 @@ public final class TypedGroup<C, Q, R> {
 
   /** Asks the first machine of the group that answers queries. */
   public CompletableFuture<R> query(Q query, ReadConsistency consistency) {
-    return handle.query(codecs.query(query), consistency).thenApply(codecs::result);
+    return handle.query(codecs.query(query), consistency).thenApply(this::decodeAnswer);
   }
 
   /** Asks one of several machines of the group. */
   public CompletableFuture<R> query(int machineId, Q query, ReadConsistency consistency) {
-    return handle.query(machineId, codecs.query(query), consistency).thenApply(codecs::result);
+    return handle.query(machineId, codecs.query(query), consistency).thenApply(this::decodeAnswer);
+  }
+
+  /** A query executes no command, so an answer that does not fit the codecs is a plain failure. */
+  private R decodeAnswer(byte[] answer) {
+    try {
+      return codecs.result(answer);
+    } catch (NoOutputException invalid) {
+      NodeException failure =
+          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage()));
+      failure.initCause(invalid.getCause());
+      throw failure;
+    }
   }
 }

@@ -2,18 +2,27 @@ package io.github.skywalker.api.typed;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NoOutputException;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -136,18 +145,48 @@ class TypedMachineTest {
 
   @Test
   void aProposalWithoutAResultKeepsItsStatus() {
-    assertFails(Status.TIMEOUT, "TIMEOUT: slow", ProposeResult.of(Status.TIMEOUT, "slow"));
-    assertFails(Status.OK, "result is lost", executed(null, false));
-    assertFails(Status.OK, "not that of a TypedMachine", executed("text", true));
-    assertFails(Status.OK, "not that of a TypedMachine", executed(new byte[0], true));
-    assertFails(Status.OK, "not that of a TypedMachine", executed(GARBAGE, true));
-    assertFails(Status.OK, "cannot be decoded", executed(new byte[] {0, (byte) 0xff}, true));
+    ProposeResult failed = ProposeResult.of(Status.TIMEOUT, "slow");
+
+    NodeException failure = assertThrowsExactly(NodeException.class, () -> CODECS.result(failed));
+
+    assertEquals(Status.TIMEOUT, failure.status());
+    assertTrue(failure.getMessage().contains("TIMEOUT: slow"), failure::getMessage);
   }
 
-  private static void assertFails(Status status, String text, ProposeResult proposal) {
-    NodeException failure = assertThrows(NodeException.class, () -> CODECS.result(proposal));
-    assertEquals(status, failure.status());
+  @Test
+  void anExecutedCommandWithoutAResultHasItsOwnException() {
+    assertHasNoOutput("result is lost", executed(null, false));
+    assertHasNoOutput("instead of a byte[]", executed("text", true));
+    assertHasNoOutput("not that of a TypedMachine", executed(new byte[0], true));
+    assertHasNoOutput("not that of a TypedMachine", executed(GARBAGE, true));
+    assertHasNoOutput("cannot be decoded", executed(new byte[] {0, (byte) 0xff}, true));
+  }
+
+  private static void assertHasNoOutput(String text, ProposeResult proposal) {
+    NodeException failure = assertThrows(NoOutputException.class, () -> CODECS.result(proposal));
+    assertEquals(Status.OK, failure.status(), "Programs of 0.6.0 test this status");
     assertTrue(failure.getMessage().contains(text), failure::getMessage);
+  }
+
+  @Test
+  void aQueryWhoseAnswerDoesNotFitTheCodecsIsAConflict() {
+    for (byte[] answer : List.of(GARBAGE, new byte[] {0, (byte) 0xff})) {
+      TypedGroup<Int64Value, String, Int64Value> group = CODECS.on(answering(answer));
+      for (CompletableFuture<Int64Value> query :
+          List.of(group.query("total"), group.query(1001, "total", ReadConsistency.LOCAL))) {
+        Throwable failure = assertThrows(CompletionException.class, query::join).getCause();
+        assertEquals(Status.CONFLICT, assertInstanceOf(NodeException.class, failure).status());
+      }
+    }
+  }
+
+  /** Returns a handle that gives this answer to each query. */
+  private static GroupHandle answering(byte[] answer) {
+    return (GroupHandle)
+        Proxy.newProxyInstance(
+            GroupHandle.class.getClassLoader(),
+            new Class<?>[] {GroupHandle.class},
+            (handle, method, arguments) -> CompletableFuture.completedFuture(answer));
   }
 
   @Test
