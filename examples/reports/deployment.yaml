@@ -1,11 +1,11 @@
-# Instances with a new address and an empty disk at each start. api/docs/orchestrators.md explains the settings.
+# Pods with a new address and an empty disk at each start. api/docs/orchestrators.md explains the settings.
 apiVersion: v1
 kind: Service
 metadata:
   name: reports-peers
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # The instances must find each other before they are ready.
+  publishNotReadyAddresses: true # The pods must find each other before they are ready.
   selector: { app: reports }
   ports:
     - { name: peers, port: 7001 }

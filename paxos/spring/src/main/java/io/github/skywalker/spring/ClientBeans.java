@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 
-/** The beans of an instance that is a client. It also starts while the cluster is down. */
+/** The beans of a process that is a client. It also starts while the cluster is down. */
 @Configuration(proxyBeanMethods = false)
 @Conditional(Role.IsClient.class)
 class ClientBeans {

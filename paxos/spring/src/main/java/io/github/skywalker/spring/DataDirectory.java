@@ -8,7 +8,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * The data directory of the node, as a bean. A group type that has files keeps them in a
  * subdirectory, which it creates with its first replica. So they end with the node's own files,
- * also in an instance that runs alone. Thread: any.
+ * also in a process that runs alone. Thread: any.
  */
 public final class DataDirectory {
   private final Path path;

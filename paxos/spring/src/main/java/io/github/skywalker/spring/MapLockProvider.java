@@ -22,8 +22,8 @@ import org.slf4j.event.Level;
 
 /**
  * The locks of ShedLock, as entries of the map that expire. They do not end with the lease of their
- * holder: ShedLock cannot stop a job, so a job on an instance that is cut off must keep its lock
- * for {@code lockAtMostFor}.
+ * holder: ShedLock cannot stop a job, so a job in a process that is cut off must keep its lock for
+ * {@code lockAtMostFor}.
  *
  * <p>Thread: any. The calls block.
  */

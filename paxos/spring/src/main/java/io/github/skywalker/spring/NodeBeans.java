@@ -33,7 +33,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * The beans of an instance that is a node. Spring closes each bean before those that it was made
+ * The beans of a process that is a node. Spring closes each bean before those that it was made
  * from. So the node closes before its group types and their engines.
  */
 @Configuration(proxyBeanMethods = false)
@@ -41,7 +41,7 @@ import org.springframework.util.ClassUtils;
 class NodeBeans {
   private static final Logger log = LoggerFactory.getLogger(NodeBeans.class);
 
-  /** The longest start of an instance that runs alone. */
+  /** The longest start of a process that runs alone. */
   private static final int START_SECONDS = 60;
 
   private static final String ADMIN_SERVER = "io.github.skywalker.paxos.admin.AdminServer";
@@ -73,7 +73,7 @@ class NodeBeans {
   Node skywalkerNode(NodeOptions options) throws IOException {
     if (setup.isAlone()) {
       log.warn(
-          "skywalker.join is not set, so this instance runs alone: it wins every election and"
+          "skywalker.join is not set, so this process runs alone: it wins every election and"
               + " gets every lock, and its data ends with it.");
     }
     try {
@@ -152,7 +152,7 @@ class NodeBeans {
           AdminServer server =
               AdminServer.start(node, options(new InetSocketAddress(local.getAddress(), 0), admin));
           log.info(
-              "skywalker.admin.address is in use, so this instance takes the port {}.",
+              "skywalker.admin.address is in use, so this process takes the port {}.",
               server.address().getPort());
           return server;
         }

@@ -31,9 +31,7 @@ record Setup(SkywalkerProperties properties) {
   /** Allows values of the default size, and keeps the temporary directory small. */
   private static final int SEGMENT_BYTES_ALONE = 8 << 20;
 
-  /**
-   * Refuses the properties of a cluster without {@code join}: each instance would run every job.
-   */
+  /** Refuses the properties of a cluster without {@code join}: each process would run every job. */
   boolean isAlone() {
     boolean isForCluster =
         properties.client()
@@ -53,7 +51,7 @@ record Setup(SkywalkerProperties properties) {
   }
 
   /**
-   * An instance that runs alone never uses the configured directory. That would then belong to a
+   * A process that runs alone never uses the configured directory. That would then belong to a
    * cluster of one node, also after {@code join} is set.
    */
   DataDirectory dataDirectory() throws IOException {
@@ -63,7 +61,7 @@ record Setup(SkywalkerProperties properties) {
             Property.required(
                 "data-directory",
                 properties.dataDirectory(),
-                "A node needs a directory of its own that outlasts restarts. An instance without"
+                "A node needs a directory of its own that outlasts restarts. A process without"
                     + " one can set skywalker.ephemeral=true or skywalker.client=true."));
   }
 

@@ -14,29 +14,29 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * SkywalkerCustomizer} sets all other options. Programs do not create these records; later versions
  * add components.
  *
- * @param join the addresses of some nodes, the same on all instances. Without them, the instance
+ * @param join the addresses of some nodes, the same in all processes. Without them, the process
  *     runs alone, with a free port on the loopback address and a temporary directory. It then
  *     ignores {@code client}, {@code ephemeral}, {@code address}, {@code listen}, {@code
  *     dataDirectory}, {@code mayFound}, {@code replicas} and {@code tls}.
- * @param client whether the instance is a client, and not a node. A client uses only {@code join},
+ * @param client whether the process is a client, and not a node. A client uses only {@code join},
  *     {@code clusterName}, {@code zone}, {@code tls} and {@code coordination}.
- * @param ephemeral whether the instance gets a new address and an empty disk at each start; see
+ * @param ephemeral whether the process gets a new address and an empty disk at each start; see
  *     {@link io.github.skywalker.api.ManagedOptions#ephemeral}. It then needs neither {@code
  *     address} nor {@code dataDirectory}.
  * @param address the host and port at which others reach this node; required for a node
  * @param listen the local host and port, if they differ from the address
  * @param dataDirectory the directory of this node, which must outlast restarts; required for a node
  * @param clusterName the name of the cluster. Default: {@code skywalker}.
- * @param zone the rack or availability zone of this instance
+ * @param zone the rack or availability zone of this process
  * @param mayFound see {@link io.github.skywalker.api.ManagedOptions#mayFound}
  * @param maxClients the number of clients that this node accepts. They may use all groups and their
  *     feeds.
  * @param replicas the number of replicas of the groups that the starter creates. Default: the
- *     number of addresses in {@code join}, but at most 3; 3 for ephemeral instances, of which this
+ *     number of addresses in {@code join}, but at most 3; 3 for ephemeral processes, of which this
  *     many found the cluster.
  * @param groups the groups that the nodes create, each with the name of its type's bean
  * @param coordination the elections, locks and map
- * @param tls the certificate of this instance. Default: no TLS.
+ * @param tls the certificate of this process. Default: no TLS.
  * @param admin the admin port, which needs the artifact {@code skywalker-admin}. Default: none.
  */
 @ConfigurationProperties(prefix = "skywalker", ignoreUnknownFields = false)
@@ -61,7 +61,7 @@ public record SkywalkerProperties(
   @ConstructorBinding
   public SkywalkerProperties {}
 
-  /** Creates the properties of an instance that is not ephemeral. */
+  /** Creates the properties of a process that is not ephemeral. */
   public SkywalkerProperties(
       @Nullable List<String> join,
       boolean client,
@@ -99,7 +99,7 @@ public record SkywalkerProperties(
    * The properties below {@code skywalker.coordination}.
    *
    * @param group the name of the group
-   * @param process the name under which others see this instance. Default: the address of a node,
+   * @param process the name under which others see this process. Default: the address of a node,
    *     and the host and process id of a client.
    * @param lease see {@link io.github.skywalker.coordination.CoordinationOptions}. Default: 10 s.
    * @param tokensAbove see {@link io.github.skywalker.coordination.CoordinationOptions}

@@ -2,7 +2,7 @@ package io.github.skywalker.spring;
 
 import java.util.concurrent.TimeUnit;
 
-/** The first minute of an instance, in which it waits for the others without a warning. */
+/** The first minute of a process, in which it waits for the others without a warning. */
 final class Startup {
   private final long began = System.nanoTime();
 

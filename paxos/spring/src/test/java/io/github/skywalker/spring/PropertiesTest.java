@@ -139,7 +139,7 @@ class PropertiesTest {
   void anApplicationWithoutPropertiesAndOptionalLibrariesRunsAndLeavesNoFiles() throws Exception {
     String log = withoutOptionalLibraries().run(directory.resolve("log"));
 
-    assertTrue(log.contains("this instance runs alone"), log);
+    assertTrue(log.contains("this process runs alone"), log);
     String line =
         log.lines().filter(each -> each.startsWith("directory: ")).findAny().orElseThrow();
     assertFalse(Files.exists(Path.of(line.substring("directory: ".length()))));

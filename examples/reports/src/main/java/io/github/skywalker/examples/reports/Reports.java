@@ -20,7 +20,7 @@ public class Reports {
   @Autowired Coordination coordination;
 
   @Scheduled(fixedDelay = 500)
-  @SchedulerLock(name = "report") // Runs on one instance at a time.
+  @SchedulerLock(name = "report") // Runs in one process at a time.
   public void report() {
     store.post().uri("/report").retrieve().toBodilessEntity();
   }
