@@ -15,6 +15,10 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.simulation.CrashDisk.Operation;
+import io.github.skywalker.storage.checkpoint.CheckpointCopies;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.disk.FileDisk;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +201,42 @@ final class LogBoundTest {
     start(0);
 
     awaitBoundedLog(0);
+    assertAllCounted(0);
+  }
+
+  @Test
+  void smallCheckpointsShareTheirSyncsAndAStartRestoresTheirFiles() throws IOException {
+    startCluster();
+    Path groups = cluster.dataDirectory(0).resolve("groups");
+    AtomicInteger syncs = new AtomicInteger();
+    AtomicInteger checkpoints = new AtomicInteger();
+    write(2 * ROUNDS_FOR_BOUND);
+    cluster.worlds.get(0).faults =
+        (operation, file) -> {
+          boolean isSync = operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY;
+          if (isSync && (file.startsWith(groups) || file.endsWith(CheckpointCopies.FILE))) {
+            syncs.incrementAndGet();
+          } else if (operation == Operation.OPEN
+              && file.toString().matches(".*taking-.*manifest.*")) {
+            checkpoints.incrementAndGet();
+          }
+          return null;
+        };
+    write(4 * ROUNDS_FOR_BOUND);
+    awaitBoundedLog(0);
+    cluster.stop(0);
+    assertTrue(checkpoints.get() >= 2 * GROUPS, checkpoints + " checkpoints");
+    assertTrue(4 * syncs.get() <= checkpoints.get(), syncs + " syncs for " + checkpoints);
+
+    cluster.stop(1);
+    cluster.stop(2);
+    for (int place = 0; place < 3; place++) {
+      DurableFiles.deleteTree(new FileDisk(), cluster.dataDirectory(place).resolve("groups"));
+      cluster.worlds.put(place, world());
+      cluster.start(place);
+    }
+
+    cluster.node(0).ready().join();
     assertAllCounted(0);
   }
 

@@ -5,6 +5,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +19,13 @@ public final class CheckpointRequests {
 
   private CheckpointRequests() {}
 
-  /** Writes the file. Thread: the loop that writes checkpoints. */
+  /** Writes the file, without a sync. Thread: the loop that writes checkpoints. */
   static void write(Disk disk, Path checkpoint, Capture capture) throws IOException {
     byte[] requests = capture.requests();
     if (requests != null) {
-      DurableFiles.write(disk, checkpoint.resolve(FILE), requests);
+      try (Disk.DiskFile file = disk.open(checkpoint.resolve(FILE))) {
+        file.write(ByteBuffer.wrap(requests), 0);
+      }
     }
   }
 

@@ -46,6 +46,9 @@ public final class CheckpointScheduler {
   /** The pause after a checkpoint has failed, before another one is taken out of turn. */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
+  /** The time for which a small checkpoint waits for others that can share its sync. */
+  private static final long SHARING_NANOS = 5_000_000;
+
   /** Checkpoints of at least this size, or with at least this duration, are logged at INFO. */
   private static final long LARGE_BYTES = 1 << 20;
 
@@ -122,6 +125,9 @@ public final class CheckpointScheduler {
 
   /** Whether the next checkpoint may replace one of the same instance, for another node. */
   private volatile boolean renews;
+
+  /** Whether the next checkpoint is taken for the bound of the node's log. Rules C20, C21. */
+  private volatile boolean shortensLog;
 
   private volatile boolean closed;
 
@@ -200,6 +206,7 @@ public final class CheckpointScheduler {
     String reason = whyNot();
     if (reason != null) {
       awaitsHint = null;
+      shortensLog = false;
       space.forgetOwed();
       refuseAll(reason);
       return;
@@ -328,6 +335,7 @@ public final class CheckpointScheduler {
       return;
     }
     if (kept.newest() < upTo && !running && asked.isEmpty() && !pauses() && !needsDecisions()) {
+      shortensLog = true;
       asked.add(new CompletableFuture<>());
       consider();
     }
@@ -511,6 +519,7 @@ public final class CheckpointScheduler {
             },
             work.counting(BackgroundJob.CHECKPOINT, background),
             () -> !closed && loaded <= image.instance(),
+            shortensLog ? this::afterOtherGroups : null,
             new CheckpointWriter.Listener() {
               @Override
               public boolean mayReplace(long instance) {
@@ -532,16 +541,23 @@ public final class CheckpointScheduler {
         .start();
   }
 
+  /** Thread: any. */
+  private void afterOtherGroups(Runnable seal) {
+    Executor lane = work.counting(BackgroundJob.CHECKPOINT, background);
+    loop.execute(() -> loop.at(clock.nanos() + SHARING_NANOS, () -> lane.execute(seal)));
+  }
+
   /**
    * Deletes old checkpoints, and the part of the log that the remaining ones cover. If space is
-   * needed, only the newest checkpoint remains: without the log after it, an older one is useless.
+   * needed or the log is shortened, only the newest checkpoint remains: without the log after it,
+   * an older one is useless.
    */
   private void tidy() {
     boolean keepsLog = life.get().keepsLog() && !spaceNeeded;
     long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
     try {
       kept.keep(
-          spaceNeeded ? 1 : options.keptCheckpoints(),
+          spaceNeeded || (shortensLog && !keepsLog) ? 1 : options.keptCheckpoints(),
           each -> each == oldest || inUse.mustKeep(each));
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
@@ -615,6 +631,7 @@ public final class CheckpointScheduler {
     hasTried = true;
     spaceNeeded = false;
     renews = false;
+    shortensLog = false;
     progressed.run();
     List<Runnable> waiting = whenEnded;
     whenEnded = new ArrayList<>();

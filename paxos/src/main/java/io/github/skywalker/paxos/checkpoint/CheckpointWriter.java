@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.SmallCheckpoints;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class CheckpointWriter {
   private final NewMachines.Completion completion;
   private final Executor background;
   private final BooleanSupplier isWanted;
+  private final @Nullable Executor sharedSync;
   private final Listener listener;
   private final Iterator<Map.Entry<Integer, Checkpoint.Snapshot>> left;
   private @Nullable Path directory;
@@ -56,6 +58,8 @@ final class CheckpointWriter {
    * @param image the built-in state of the captured instance
    * @param completion writes further files after the machines
    * @param isWanted returns whether the checkpoint is still needed; called before each machine
+   * @param sharedSync runs the last step of a small checkpoint, after other groups have had time to
+   *     join its sync; null if the checkpoint syncs its own files. Rule C21.
    */
   CheckpointWriter(
       GroupCheckpoints checkpoints,
@@ -64,6 +68,7 @@ final class CheckpointWriter {
       NewMachines.Completion completion,
       Executor background,
       BooleanSupplier isWanted,
+      @Nullable Executor sharedSync,
       Listener listener) {
     this.checkpoints = checkpoints;
     this.image = image;
@@ -71,6 +76,7 @@ final class CheckpointWriter {
     this.completion = completion;
     this.background = background;
     this.isWanted = isWanted;
+    this.sharedSync = sharedSync;
     this.listener = listener;
     this.left = capture.snapshots().entrySet().iterator();
   }
@@ -87,7 +93,10 @@ final class CheckpointWriter {
       Path into = directory;
       if (into == null) {
         List<Integer> machines = List.copyOf(capture.snapshots().keySet());
-        into = checkpoints.begin(image.instance(), machines);
+        into =
+            sharedSync != null
+                ? checkpoints.small().begin(image.instance(), machines)
+                : checkpoints.begin(image.instance(), machines);
         directory = into;
       }
       if (left.hasNext()) {
@@ -98,16 +107,38 @@ final class CheckpointWriter {
       }
       capture.feed().writeTo(into);
       completion.complete(into);
-      CheckpointManifest manifest =
-          checkpoints.seal(
-              image.instance(), image.encode(), new Declarations(), listener::mayReplace);
-      closeCapture();
-      listener.written(manifest);
+      byte[] state = image.encode();
+      if (sharedSync != null) {
+        SmallCheckpoints.Unsealed small =
+            checkpoints.small().queue(image.instance(), state, new Declarations());
+        if (small != null) {
+          sharedSync.execute(() -> seal(small));
+          return;
+        }
+      }
+      written(checkpoints.seal(image.instance(), state, new Declarations(), listener::mayReplace));
     } catch (Throwable why) {
-      closeCapture();
-      checkpoints.abandon(image.instance());
-      listener.failed(why);
+      failed(why);
     }
+  }
+
+  private void seal(SmallCheckpoints.Unsealed small) {
+    try {
+      written(small.seal());
+    } catch (Throwable why) {
+      failed(why);
+    }
+  }
+
+  private void written(CheckpointManifest manifest) {
+    closeCapture();
+    listener.written(manifest);
+  }
+
+  private void failed(Throwable why) {
+    closeCapture();
+    checkpoints.abandon(image.instance());
+    listener.failed(why);
   }
 
   /** Asks the machine that has written a file of the checkpoint. */

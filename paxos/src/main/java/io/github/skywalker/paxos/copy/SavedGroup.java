@@ -152,11 +152,6 @@ public record SavedGroup(
   }
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
-  public static @Nullable SavedCheckpoint newestCheckpoint(Path dataDirectory, int group)
-      throws IOException {
-    return newestCheckpoint(GroupCheckpoints.openReadOnly(dataDirectory, group), group);
-  }
-
   static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group)
       throws IOException {
     for (long instance : kept.instances()) {

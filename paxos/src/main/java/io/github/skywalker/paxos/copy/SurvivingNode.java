@@ -9,6 +9,7 @@ import io.github.skywalker.storage.OfflineLog;
 import io.github.skywalker.storage.OfflineRecords;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.GroupMarkers;
+import io.github.skywalker.storage.checkpoint.OfflineCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -33,6 +34,7 @@ public final class SurvivingNode implements Closeable {
 
   private final OfflineLog node;
   private final OfflineRecords records;
+  private final OfflineCheckpoints checkpoints;
   private final SortedSet<Integer> groups;
 
   /** Opens the directory, which no node can use until this object is closed. */
@@ -40,7 +42,8 @@ public final class SurvivingNode implements Closeable {
     node = new OfflineLog(dataDirectory);
     try {
       records = node.records();
-      groups = GroupCheckpoints.groups(node.directory());
+      checkpoints = new OfflineCheckpoints(node.directory());
+      groups = checkpoints.groups();
       groups.addAll(records.groups());
     } catch (IOException | RuntimeException failed) {
       node.close();
@@ -89,12 +92,12 @@ public final class SurvivingNode implements Closeable {
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
   public @Nullable SavedCheckpoint checkpoint(int group) throws IOException {
-    return SavedGroup.newestCheckpoint(node.directory(), group);
+    return SavedGroup.newestCheckpoint(checkpoints.of(group), group);
   }
 
   /** Returns the checksum of the last value of each checkpoint that names it, by instance. */
   public NavigableMap<Long, Integer> lastValues(int group) throws IOException {
-    GroupCheckpoints kept = GroupCheckpoints.openReadOnly(node.directory(), group);
+    GroupCheckpoints kept = checkpoints.of(group);
     NavigableMap<Long, Integer> checksums = new TreeMap<>();
     for (long instance : kept.instances()) {
       try {
@@ -136,6 +139,10 @@ public final class SurvivingNode implements Closeable {
 
   @Override
   public void close() throws IOException {
-    node.close();
+    try {
+      checkpoints.close();
+    } finally {
+      node.close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.MemoryLogStore;
+import io.github.skywalker.storage.checkpoint.CheckpointCopies;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.PageFile;
@@ -38,6 +39,7 @@ public final class NodeStorage implements Closeable {
   private final NodeDirectory directory;
   private final boolean onDisk;
   private final LogStore store;
+  private final @Nullable CheckpointCopies copies;
   private final int boot;
   private final SpillStore results;
   private final SpillStore messages;
@@ -45,12 +47,18 @@ public final class NodeStorage implements Closeable {
   private final AtomicBoolean open = new AtomicBoolean(true);
 
   private NodeStorage(
-      NodeOptions options, Disk disk, NodeDirectory directory, LogStore store, RunLoop background) {
+      NodeOptions options,
+      Disk disk,
+      NodeDirectory directory,
+      LogStore store,
+      @Nullable CheckpointCopies copies,
+      RunLoop background) {
     this.disk = disk;
     this.dataDirectory = options.dataDirectory();
     this.directory = directory;
     this.onDisk = options.storage() != NodeOptions.Storage.MEMORY;
     this.store = store;
+    this.copies = copies;
     this.boot = (int) directory.bootCount();
     this.results =
         new SpillStore(
@@ -80,6 +88,7 @@ public final class NodeStorage implements Closeable {
           NodeDirectory.inMemory(
               options.clusterName(), options.self().nodeId(), world.freshDataId()),
           new MemoryLogStore(),
+          null,
           background);
     }
     NodeDirectory directory =
@@ -96,6 +105,11 @@ public final class NodeStorage implements Closeable {
           directory.bootCount(),
           Integer.MAX_VALUE);
       directory.requireRole(options.witness());
+      CheckpointCopies copies =
+          CheckpointCopies.open(
+              world.disk(),
+              options.dataDirectory(),
+              () -> directory.finalizedFormat() >= CheckpointCopies.FORMAT);
       LogStore store = openLog(options, world, directory, background);
       try {
         directory.noteLog();
@@ -107,7 +121,7 @@ public final class NodeStorage implements Closeable {
         }
         throw failed;
       }
-      return new NodeStorage(options, world.disk(), directory, store, background);
+      return new NodeStorage(options, world.disk(), directory, store, copies, background);
     } catch (IOException | RuntimeException failed) {
       directory.close();
       throw failed;
@@ -147,7 +161,7 @@ public final class NodeStorage implements Closeable {
 
   /** Returns the checkpoints of a group; null if the node keeps its data in memory only. */
   public @Nullable GroupCheckpoints checkpoints(int group) throws IOException {
-    return onDisk ? GroupCheckpoints.open(disk, dataDirectory, group) : null;
+    return copies == null ? null : copies.checkpointsOf(group);
   }
 
   /** Returns the groups that have a directory for checkpoints. */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checkpoints of one group on disk, each in a directory {@code
  * groups/GROUP/checkpoint-INSTANCE/}. A directory gets this name only after its files and its
- * manifest were synced, so a checkpoint with this name is complete.
+ * manifest were synced, or a {@linkplain CheckpointCopies copy} of them. So a checkpoint with this
+ * name is complete.
  *
  * <p>Thread: any, for methods that only read. One thread at a time, for methods that write, receive
  * or delete. The group's directory is created when there is something to store.
@@ -51,6 +52,7 @@ public final class GroupCheckpoints {
   private final int group;
   private final SuspectState suspect;
   private final GroupMarkers markers;
+  private final CheckpointCopies copies;
   private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
@@ -74,7 +76,8 @@ public final class GroupCheckpoints {
   private record CheckpointSize(
       long instance, long bytes, long copiedBytes, long eventBytes, boolean hasImmutableFiles) {}
 
-  private GroupCheckpoints(Disk disk, Path dataDirectory, int group) {
+  private GroupCheckpoints(Disk disk, Path dataDirectory, int group, CheckpointCopies copies) {
+    this.copies = copies;
     this.disk = disk;
     this.directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
     this.group = group;
@@ -85,10 +88,15 @@ public final class GroupCheckpoints {
   /**
    * Opens the checkpoints of a group, and deletes those that a crash has left incomplete.
    *
-   * @param dataDirectory the data directory of the node
+   * @param dataDirectory a backup, or a data directory without {@link CheckpointCopies}
    */
   public static GroupCheckpoints open(Disk disk, Path dataDirectory, int group) throws IOException {
-    GroupCheckpoints opened = new GroupCheckpoints(disk, dataDirectory, group);
+    return open(disk, dataDirectory, group, CheckpointCopies.none(disk, dataDirectory));
+  }
+
+  static GroupCheckpoints open(Disk disk, Path dataDirectory, int group, CheckpointCopies copies)
+      throws IOException {
+    GroupCheckpoints opened = new GroupCheckpoints(disk, dataDirectory, group, copies);
     if (opened.list()) {
       opened.deleteIncomplete();
     }
@@ -97,7 +105,13 @@ public final class GroupCheckpoints {
 
   /** Opens the checkpoints of a group for reading only, and changes nothing on disk. */
   public static GroupCheckpoints openReadOnly(Path dataDirectory, int group) throws IOException {
-    GroupCheckpoints opened = new GroupCheckpoints(new ReadOnlyDisk(), dataDirectory, group);
+    Disk disk = new ReadOnlyDisk();
+    return listed(disk, dataDirectory, group, CheckpointCopies.none(disk, dataDirectory));
+  }
+
+  static GroupCheckpoints listed(Disk disk, Path dataDirectory, int group, CheckpointCopies copies)
+      throws IOException {
+    GroupCheckpoints opened = new GroupCheckpoints(disk, dataDirectory, group, copies);
     var unused = opened.list();
     return opened;
   }
@@ -274,6 +288,14 @@ public final class GroupCheckpoints {
         (displaced > 0 && instance == displaced ? REPLACED : SEALED) + instance);
   }
 
+  Path sealedDirectory(long instance) {
+    return directory.resolve(SEALED + instance);
+  }
+
+  Path takingDirectory(long instance) {
+    return directory.resolve(TAKING + instance);
+  }
+
   /** Returns the directory of a machine in the directory of a checkpoint. */
   public static Path machineDirectory(Path checkpoint, int machine) {
     return checkpoint.resolve(MACHINE + machine);
@@ -438,7 +460,7 @@ public final class GroupCheckpoints {
    * #seal(long, byte[])} or {@link #abandon} afterwards.
    */
   public Path begin(long instance, List<Integer> machines) throws IOException {
-    Path taking = directory.resolve(TAKING + instance);
+    Path taking = takingDirectory(instance);
     discard(taking);
     DurableFiles.createDirectories(disk, taking);
     for (int machine : machines) {
@@ -472,7 +494,7 @@ public final class GroupCheckpoints {
   public CheckpointManifest seal(
       long instance, byte[] state, DeclaredFiles declared, LongPredicate mayReplace)
       throws IOException {
-    Path taking = directory.resolve(TAKING + instance);
+    Path taking = takingDirectory(instance);
     NewFiles written = new NewFiles(this, declared);
     List<Item> files = written.sync(taking);
     CheckpointManifest manifest;
@@ -509,6 +531,7 @@ public final class GroupCheckpoints {
     if (instances.contains(instance)) {
       if (replace(instance, staged, mayReplace)) {
         measure(manifest, copiedBytes);
+        removeCopyIf(copied -> copied == instance);
         discard(directory.resolve(REPLACED + instance));
       } else {
         discard(staged);
@@ -519,6 +542,28 @@ public final class GroupCheckpoints {
     disk.syncDirectory(directory);
     instances.add(instance);
     measure(manifest, copiedBytes);
+  }
+
+  /** Renames the directory of a new checkpoint, whose copy is durable. */
+  void sealCopied(CheckpointManifest manifest) throws IOException {
+    long instance = manifest.instance();
+    if (instance <= newest() || copies.instanceOf(group) != instance) {
+      removeCopyIf(copied -> copied == instance);
+      throw new IOException("the group has received another checkpoint in the meantime");
+    }
+    disk.rename(takingDirectory(instance), sealedDirectory(instance));
+    instances.add(instance);
+    measure(manifest, manifest.totalBytes());
+  }
+
+  /** Keeps a start from restoring a checkpoint that was deleted or replaced. */
+  private void removeCopyIf(LongPredicate isGone) throws IOException {
+    long copied = copies.instanceOf(group);
+    if (copied > 0 && isGone.test(copied)) {
+      copies.remove(group);
+    } else {
+      copies.forgetFailed();
+    }
   }
 
   /**
@@ -546,7 +591,7 @@ public final class GroupCheckpoints {
    * Makes the directory of the group durable before the log relies on a checkpoint in it. A {@link
    * KeptFeed} or a killed process may have created it without a sync.
    */
-  private void syncPath() throws IOException {
+  void syncPath() throws IOException {
     if (!isPathDurable) {
       Path groups = DurableFiles.parent(directory);
       disk.syncDirectory(groups);
@@ -557,7 +602,7 @@ public final class GroupCheckpoints {
 
   /** After a crash at any step, the instance has the old checkpoint or the new one. Rule C3. */
   private boolean replace(long instance, Path staged, LongPredicate mayReplace) throws IOException {
-    Path sealed = directory.resolve(SEALED + instance);
+    Path sealed = sealedDirectory(instance);
     Path old = directory.resolve(REPLACED + instance);
     synchronized (replacementLock) {
       if (!mayReplace.test(instance)) {
@@ -604,7 +649,7 @@ public final class GroupCheckpoints {
   /** Deletes the directory of a new checkpoint that will not be completed. */
   public void abandon(long instance) {
     try {
-      discard(directory.resolve(TAKING + instance));
+      discard(takingDirectory(instance));
     } catch (IOException failed) {
       log.warn(
           "Group {}: cannot delete an incomplete checkpoint. The next start deletes it.",
@@ -613,7 +658,7 @@ public final class GroupCheckpoints {
     }
   }
 
-  private void discard(Path staged) throws IOException {
+  void discard(Path staged) throws IOException {
     if (disk.kind(staged) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, staged);
     }
@@ -633,6 +678,8 @@ public final class GroupCheckpoints {
         delete(instance);
       }
     }
+    // A failed deletion or rename leaves a copy without a directory.
+    removeCopyIf(copied -> !instances.contains(copied) && (count == 0 || copied < newest()));
   }
 
   /**
@@ -647,8 +694,11 @@ public final class GroupCheckpoints {
     if (displaced == instance) {
       displaced = 0;
     }
-    disk.syncDirectory(directory);
+    if (copies.instanceOf(group) <= instance) { // See SmallCheckpoints.restore.
+      disk.syncDirectory(directory);
+    }
     DurableFiles.deleteTree(disk, going);
+    removeCopyIf(copied -> copied == instance);
   }
 
   /**
@@ -684,14 +734,19 @@ public final class GroupCheckpoints {
     return markers;
   }
 
+  /** Returns the way to take a checkpoint that shares its syncs with other groups. */
+  public SmallCheckpoints small() {
+    return new SmallCheckpoints(this, copies);
+  }
+
   /** Returns the state that the last repair has replaced. */
   public SuspectState suspect() {
     return suspect;
   }
 
-  /** Returns whether the group has a directory, which {@link #deleteAll} removes. */
+  /** Returns whether the group has a directory or a copy, which {@link #deleteAll} removes. */
   public boolean hasFiles() throws IOException {
-    return disk.exists(directory);
+    return disk.exists(directory) || copies.instanceOf(group) > 0;
   }
 
   /** Deletes all files of the group. */
@@ -705,5 +760,6 @@ public final class GroupCheckpoints {
       DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
     }
+    copies.remove(group);
   }
 }

@@ -1,0 +1,152 @@
+package io.github.skywalker.storage.checkpoint;
+
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
+import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.util.Checksum;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A whole small checkpoint in memory.
+ *
+ * @param files the content of each file by its name: first the manifest, and then its files in
+ *     their order
+ */
+record CheckpointCopy(CheckpointManifest manifest, Map<String, byte[]> files) {
+
+  /** The maximum size of the files, with their names and the built-in state. */
+  static final int MAX_BYTES = 64 << 10;
+
+  /**
+   * Reads the files that the machines have written.
+   *
+   * @return null if they are too large or irregular, or if one is immutable. A later checkpoint
+   *     would link an immutable file, and assume that it is synced.
+   */
+  static @Nullable CheckpointCopy read(
+      Disk disk, Path directory, int group, long instance, byte[] state, DeclaredFiles declared)
+      throws IOException {
+    Reader reader = new Reader(disk, directory, declared, MAX_BYTES - state.length);
+    if (!reader.readDirectory("")) {
+      return null;
+    }
+    CheckpointManifest manifest;
+    try {
+      List<Item> items = new ArrayList<>();
+      reader.files.forEach(
+          (name, bytes) -> items.add(new Item(name, bytes.length, Checksum.of(bytes))));
+      manifest = new CheckpointManifest(group, instance, state, items);
+    } catch (IllegalArgumentException invalid) {
+      return null; // GroupCheckpoints.seal reports the name.
+    }
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    files.put(GroupCheckpoints.MANIFEST, manifest.encode());
+    files.putAll(reader.files);
+    return new CheckpointCopy(manifest, files);
+  }
+
+  private static final class Reader {
+    private final Disk disk;
+    private final Path root;
+    private final DeclaredFiles declared;
+    private final Map<String, byte[]> files = new LinkedHashMap<>();
+    private long leftBytes;
+
+    Reader(Disk disk, Path root, DeclaredFiles declared, long maxBytes) {
+      this.disk = disk;
+      this.root = root;
+      this.declared = declared;
+      this.leftBytes = maxBytes;
+    }
+
+    boolean readDirectory(String prefix) throws IOException {
+      for (String each : disk.list(root.resolve(prefix))) {
+        String name = prefix + each;
+        leftBytes -= name.length();
+        boolean isRead =
+            switch (disk.kind(root.resolve(name))) {
+              case DIRECTORY -> leftBytes >= 0 && readDirectory(name + "/");
+              case FILE -> !declared.isImmutable(name) && readFile(name);
+              default -> false;
+            };
+        if (!isRead) {
+          return false;
+        }
+      }
+      return leftBytes >= 0;
+    }
+
+    private boolean readFile(String name) throws IOException {
+      try (Disk.DiskFile file = disk.open(root.resolve(name))) {
+        long size = file.size();
+        leftBytes -= size;
+        if (leftBytes < 0) {
+          return false;
+        }
+        byte[] bytes = new byte[(int) size];
+        files.put(name, bytes);
+        return file.read(ByteBuffer.wrap(bytes), 0) == size;
+      }
+    }
+  }
+
+  /** Returns the length of the manifest, and the content of all files. */
+  byte[] encode() {
+    int size = files.values().stream().mapToInt(bytes -> bytes.length).sum();
+    ByteBuffer all = ByteBuffer.allocate(Integer.BYTES + size);
+    all.putInt(size - (int) manifest.totalBytes());
+    files.values().forEach(all::put);
+    return all.array();
+  }
+
+  /** Reads the result of {@link #encode}. The caller has verified a checksum of it. */
+  static CheckpointCopy decode(ByteBuffer from) throws DamagedException {
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    byte[] encoded = new byte[from.getInt()];
+    from.get(encoded);
+    files.put(GroupCheckpoints.MANIFEST, encoded);
+    CheckpointManifest manifest = CheckpointManifest.decode(encoded);
+    for (Item item : manifest.files()) {
+      byte[] bytes = new byte[(int) item.size()];
+      from.get(bytes);
+      files.put(item.name(), bytes);
+    }
+    return new CheckpointCopy(manifest, files);
+  }
+
+  /** Returns whether a directory has all files with this content. */
+  boolean isIn(Disk disk, Path directory) throws IOException {
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      if (!CheckpointFiles.isRegularFile(disk, directory, file.getKey())) {
+        return false;
+      }
+      try {
+        byte[] found = DurableFiles.read(disk, directory.resolve(file.getKey()));
+        if (!Arrays.equals(found, file.getValue())) {
+          return false;
+        }
+      } catch (DamagedException unreadable) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Creates one of the files, without a sync. */
+  void write(Disk disk, Path directory, String name) throws IOException {
+    Path path = directory.resolve(name);
+    disk.createDirectories(DurableFiles.parent(path));
+    try (Disk.DiskFile file = disk.open(path)) {
+      file.write(ByteBuffer.wrap(files.get(name)), 0);
+    }
+  }
+}
