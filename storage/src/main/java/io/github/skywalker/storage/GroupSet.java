@@ -36,6 +36,20 @@ final class GroupSet {
     return kept == groups.length ? groups : Arrays.copyOf(groups, kept);
   }
 
+  /** Returns the union of two sets that have no group in common. */
+  static int[] union(int[] one, int[] other) {
+    int[] all = new int[one.length + other.length];
+    int copied = 0;
+    for (int i = 0; i < other.length; i++) {
+      int lower = -Arrays.binarySearch(one, copied, one.length, other[i]) - 1;
+      System.arraycopy(one, copied, all, copied + i, lower - copied);
+      all[lower + i] = other[i];
+      copied = lower;
+    }
+    System.arraycopy(one, copied, all, copied + other.length, one.length - copied);
+    return all;
+  }
+
   /** Returns whether a set contains a group. */
   static boolean contains(int[] groups, int group) {
     return groups == EVERY || Arrays.binarySearch(groups, group) >= 0;

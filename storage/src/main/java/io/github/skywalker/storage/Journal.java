@@ -697,6 +697,11 @@ public final class Journal implements LogStore {
     }
   }
 
+  /** See {@link JournalIndex#visits}. */
+  long indexVisits() {
+    return index.visits();
+  }
+
   private HighWaterMark.@Nullable LastSegment lastSegment() {
     Segment last = tail;
     return last == null ? null : new HighWaterMark.LastSegment(last.base(), index.openGroups());

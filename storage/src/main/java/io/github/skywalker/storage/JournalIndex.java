@@ -1,6 +1,7 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,6 +42,11 @@ final class JournalIndex {
 
   private @Nullable Segment open;
 
+  /** The sorted ids of as many first elements of {@link #inOpenSegment}. */
+  private int[] openGroups = GroupSet.NONE;
+
+  private long visits;
+
   JournalIndex(SegmentPositions segmentPositions) {
     this.segmentPositions = segmentPositions;
   }
@@ -49,6 +55,7 @@ final class JournalIndex {
   synchronized void clear() {
     groups.clear();
     inOpenSegment.clear();
+    openGroups = GroupSet.NONE;
     Arrays.fill(recent, null);
     sealed = new Segment[0];
     open = null;
@@ -58,13 +65,22 @@ final class JournalIndex {
     open = segment;
   }
 
-  /** Returns the groups with a record in the open segment. */
+  /** Returns the groups with a record in the open segment. The caller must not change the array. */
   synchronized int[] openGroups() {
-    int[] found = new int[inOpenSegment.size()];
-    for (int i = 0; i < found.length; i++) {
-      found[i] = inOpenSegment.get(i).group();
+    if (openGroups.length < inOpenSegment.size()) {
+      int[] added = new int[inOpenSegment.size() - openGroups.length];
+      for (int i = 0; i < added.length; i++) {
+        added[i] = inOpenSegment.get(openGroups.length + i).group();
+      }
+      visits += added.length;
+      openGroups = GroupSet.union(openGroups, GroupSet.sorted(added, added.length));
     }
-    return GroupSet.sorted(found, found.length);
+    return openGroups;
+  }
+
+  /** Returns how many entries of groups were sorted or summed. Tests bound this work. */
+  synchronized long visits() {
+    return visits;
   }
 
   /** Adds a batch that was written to the open segment at this offset. */
@@ -112,7 +128,35 @@ final class JournalIndex {
     addToOpenSegment(groupIndex, segment);
     switch (code) {
       case BatchFormat.VALUE -> put(groupIndex, instance, offset, length);
-      case BatchFormat.STATE -> groupIndex.state = new RecordPosition(segment, offset, length);
+      case BatchFormat.STATE -> setState(groupIndex, new RecordPosition(segment, offset, length));
+      default -> {
+        addToSums(group, -1);
+        delete(groupIndex, segment, code, instance);
+        addToSums(group, 1);
+      }
+    }
+  }
+
+  private static void setState(GroupIndex groupIndex, @Nullable RecordPosition state) {
+    RecordPosition former = groupIndex.state;
+    if (former != null && former.segment().neededBytes >= 0) {
+      former.segment().neededBytes -= former.length();
+    }
+    groupIndex.state = state;
+  }
+
+  /** Adds the part of a group to each known {@link Segment#neededBytes}, or subtracts it. */
+  private void addToSums(int group, int sign) {
+    for (Segment segment : sealed) {
+      int at = segment.neededBytes < 0 ? -1 : segment.find(group);
+      if (at >= 0) {
+        segment.neededBytes += sign * neededBytes(segment, at);
+      }
+    }
+  }
+
+  private static void delete(GroupIndex groupIndex, Segment segment, int code, long instance) {
+    switch (code) {
       case BatchFormat.CLEAN -> {
         if (instance > groupIndex.cleanedUpTo) {
           groupIndex.cleanedUpTo = instance;
@@ -169,6 +213,7 @@ final class JournalIndex {
       groupIndex.open = new PositionList();
     }
     inOpenSegment.clear();
+    openGroups = GroupSet.NONE;
     segment.seal(lastBatch, end, present, lists);
     open = null;
     Segment[] more = Arrays.copyOf(sealed, sealed.length + 1);
@@ -184,6 +229,9 @@ final class JournalIndex {
 
   /** Removes the oldest segment, which no longer contains a needed record. */
   synchronized void retireOldest() {
+    Invariant.check(
+        neededBytes(sealed[0]) == sumOfGroups(sealed[0]),
+        "The log has miscounted the needed bytes of its oldest segment");
     int[] ofOldest = sealed[0].groups();
     sealed[0].retire();
     sealed = Arrays.copyOfRange(sealed, 1, sealed.length);
@@ -196,7 +244,7 @@ final class JournalIndex {
   synchronized void forget(int group) {
     GroupIndex groupIndex = groups.get(group);
     if (groupIndex != null && groupIndex.last == 0 && groupIndex.cleanedUpTo == 0) {
-      groupIndex.state = null;
+      setState(groupIndex, null);
       groupIndex.isForgotten = true;
     }
   }
@@ -246,14 +294,31 @@ final class JournalIndex {
     return groupIndex != null && groupIndex.cleanedIn == segment;
   }
 
+  /** Estimates how many bytes of a sealed segment are still needed. */
+  synchronized long neededBytes(Segment segment) {
+    if (segment.neededBytes < 0) {
+      segment.neededBytes = sumOfGroups(segment);
+    }
+    return segment.neededBytes;
+  }
+
+  private long sumOfGroups(Segment segment) {
+    long sum = 0;
+    for (int at = 0; at < segment.groups().length; at++) {
+      sum += neededBytes(segment, at);
+    }
+    return sum;
+  }
+
   /**
    * Estimates how many bytes of a group's records in a sealed segment are still needed.
    *
    * @param at the index of the group in {@link Segment#groups}
    */
-  synchronized long neededBytes(Segment segment, int at) {
+  private long neededBytes(Segment segment, int at) {
     Segment.Holding holding = segment.holding(at);
     GroupIndex groupIndex = Objects.requireNonNull(groups.get(holding.group()));
+    visits++;
     long needed = 0;
     if (groupIndex.state != null && groupIndex.state.segment() == segment) {
       needed += groupIndex.state.length();

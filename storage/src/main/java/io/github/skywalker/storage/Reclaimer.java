@@ -37,8 +37,6 @@ final class Reclaimer {
   private final Consumer<Segment> retire;
   private final LogDamage damage;
   private @Nullable Pass pass;
-  private @Nullable Segment checked;
-  private int checkedUpTo;
   private long estimatedAt = -1;
   private int estimatedSegments;
   private long copiedAt;
@@ -70,7 +68,7 @@ final class Reclaimer {
         return null;
       }
       Segment oldest = sealed[0];
-      if (pass == null && !isNeeded(oldest)) {
+      if (pass == null && index.neededBytes(oldest) == 0) {
         retire.accept(oldest);
         continue;
       }
@@ -93,31 +91,13 @@ final class Reclaimer {
     }
   }
 
-  /**
-   * Returns whether the segment contains a needed record. Continues where the last call stopped,
-   * because a record that is not needed is never needed again.
-   */
-  private boolean isNeeded(Segment segment) {
-    if (checked != segment) {
-      checked = segment;
-      checkedUpTo = 0;
-    }
-    while (checkedUpTo < segment.groups().length) {
-      if (index.neededBytes(segment, checkedUpTo) > 0) {
-        return true;
-      }
-      checkedUpTo++;
-    }
-    return false;
-  }
-
   private boolean isWorthCopying(Segment[] sealed, boolean idle, long logBytes) {
     boolean due = idle ? logBytes != estimatedAt : logBytes - estimatedAt >= segmentBytes / 8;
     if (!due || sealed.length < 2) {
       return false;
     }
     estimatedAt = logBytes;
-    if (2 * neededBytes(sealed[0]) <= sealed[0].end()) {
+    if (2 * index.neededBytes(sealed[0]) <= sealed[0].end()) {
       return true;
     }
     if (estimatedSegments == sealed.length) {
@@ -128,17 +108,9 @@ final class Reclaimer {
     long needed = 0;
     for (Segment segment : sealed) {
       total += segment.end();
-      needed += neededBytes(segment);
+      needed += index.neededBytes(segment);
     }
     return total - needed > Math.max((long) MAX_GARBAGE_SEGMENTS * segmentBytes, total / 2);
-  }
-
-  private long neededBytes(Segment segment) {
-    long sum = 0;
-    for (int i = 0; i < segment.groups().length; i++) {
-      sum += index.neededBytes(segment, i);
-    }
-    return sum;
   }
 
   /** Copies the needed records of one segment, in several steps. */

@@ -35,6 +35,12 @@ final class Segment {
   private long[] last = new long[0];
   private long[] bytes = new long[0];
 
+  /**
+   * The size of the needed records; negative until it is asked for. Guarded by the lock of {@link
+   * JournalIndex}, which keeps it up to date.
+   */
+  long neededBytes = -1;
+
   private volatile PositionList @Nullable [] positions;
   private volatile int[] entryChecksums = new int[0];
   private volatile boolean indexed;
