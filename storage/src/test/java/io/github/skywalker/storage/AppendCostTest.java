@@ -52,7 +52,7 @@ final class AppendCostTest {
       }
 
       long visits = journal.indexVisits() - before;
-      assertTrue(visits <= 5 * writes, visits + " visits");
+      assertTrue(visits <= 5L * writes, visits + " visits");
     }
   }
 
@@ -83,7 +83,7 @@ final class AppendCostTest {
           allocated += threads.getCurrentThreadAllocatedBytes() - before;
         }
       }
-      long each = allocated / (rounds * GROUPS);
+      long each = allocated / rounds / GROUPS;
       assertTrue(each <= 160, each + " bytes for each record");
     }
   }

@@ -555,10 +555,9 @@ public final class CheckpointScheduler {
   private void tidy() {
     boolean keepsLog = life.get().keepsLog() && !spaceNeeded;
     long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
+    int count = spaceNeeded || (shortensLog && !keepsLog) ? 1 : options.keptCheckpoints();
     try {
-      kept.keep(
-          spaceNeeded || (shortensLog && !keepsLog) ? 1 : options.keptCheckpoints(),
-          each -> each == oldest || inUse.mustKeep(each));
+      kept.keep(count, each -> each == oldest || inUse.mustKeep(each));
     } catch (IOException failed) {
       log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
     }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +69,8 @@ public final class CheckpointCopies {
       this.group = group;
       int length = RECORD_HEAD_BYTES + content.length + Integer.BYTES;
       ByteBuffer bytes = ByteBuffer.allocate(length);
-      record = withChecksum(bytes.putInt(length).putInt(group).putLong(instance).put(content));
+      bytes.putInt(length).putInt(group).putLong(instance).put(content);
+      record = withChecksum(bytes.array());
     }
   }
 
@@ -221,12 +223,17 @@ public final class CheckpointCopies {
     return bytes.flip();
   }
 
-  private static byte[] withChecksum(ByteBuffer bytes) {
-    return bytes.putInt(Checksum.of(bytes.array(), bytes.position())).array();
+  /** Fills the last bytes with the checksum of the others. */
+  private static byte[] withChecksum(byte[] bytes) {
+    int checked = bytes.length - Integer.BYTES;
+    ByteBuffer.wrap(bytes).putInt(checked, Checksum.of(bytes, checked));
+    return bytes;
   }
 
   private static byte[] header(long length) {
-    return withChecksum(ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(length));
+    ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES);
+    bytes.putLong(MAGIC).putLong(length);
+    return withChecksum(bytes.array());
   }
 
   /** Queues a copy in place of the group's former one. The caller must {@link #commit} it. */
@@ -238,8 +245,10 @@ public final class CheckpointCopies {
 
   /** Removes the copy of a group durably, and also one that waits or whose commit has failed. */
   synchronized void remove(int group) throws IOException {
-    for (Queued waiting : queue) {
-      if (waiting.group == group && queue.remove(waiting)) {
+    for (Iterator<Queued> all = queue.iterator(); all.hasNext(); ) {
+      Queued waiting = all.next();
+      if (waiting.group == group) {
+        all.remove();
         waiting.failure = new IOException("the checkpoints of the group were deleted");
       }
     }

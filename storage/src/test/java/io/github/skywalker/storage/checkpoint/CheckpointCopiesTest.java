@@ -76,7 +76,7 @@ final class CheckpointCopiesTest {
 
   private byte[] state(int group, long instance) {
     byte[] bytes = new byte[stateBytes];
-    Arrays.fill(bytes, (byte) (16 * group + instance));
+    Arrays.fill(bytes, (byte) (16L * group + instance));
     return bytes;
   }
 
