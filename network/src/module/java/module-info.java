@@ -20,6 +20,9 @@ module io.github.skywalker.network {
   exports io.github.skywalker.network.feed to
       io.github.skywalker.client,
       io.github.skywalker.paxos;
+  exports io.github.skywalker.network.shards to
+      io.github.skywalker.client,
+      io.github.skywalker.paxos;
   exports io.github.skywalker.network.requests to
       io.github.skywalker.client,
       io.github.skywalker.paxos;

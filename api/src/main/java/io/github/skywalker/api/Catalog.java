@@ -38,12 +38,14 @@ public interface Catalog {
    * number of calls may be made at once: they wait their turn, and complete about as fast as the
    * new groups get masters.
    *
-   * @param name the name of the group; see {@link #checkName}
+   * @param name the name of the group; see {@link #checkName}. The name of a {@link Shard} creates
+   *     all its shards, like {@link Shards#create}.
    * @param type one of {@link ManagedOptions#groupTypes}
    * @param replicas 1 to {@link #MAX_REPLICAS}
    * @return the id of the group, also if it existed with this type before. The future fails with
-   *     {@link Status#CONFLICT} if it exists with another type, and with {@link Status#UNAVAILABLE}
-   *     if the cluster has fewer nodes than replicas, or too few that are not witnesses.
+   *     {@link Status#CONFLICT} if it exists with another type or shards have its name, and with
+   *     {@link Status#UNAVAILABLE} if the cluster has fewer nodes than replicas, or too few that
+   *     are not witnesses.
    * @throws IllegalArgumentException if an argument is invalid, or this node is a witness
    */
   CompletableFuture<Integer> createGroup(String name, String type, int replicas);
@@ -56,7 +58,7 @@ public interface Catalog {
   /**
    * Deletes a group with all its data. When the future has succeeded, the group acknowledges no
    * proposal and answers no linearizable query any more. A new group with the same name gets
-   * another id.
+   * another id. The name of {@link Shards} deletes all of them in one step.
    *
    * <p>The future fails with {@link Status#UNAVAILABLE}, and nothing is changed, if a majority of
    * the members does not answer. If these nodes do not run, {@link #drain} them first. After {@link
@@ -66,7 +68,8 @@ public interface Catalog {
   CompletableFuture<Void> deleteGroup(String name);
 
   /**
-   * Sets the number of replicas of a group. They are added or removed afterwards.
+   * Sets the number of replicas of a group, or of all {@link Shards} with the name. They are added
+   * or removed afterwards.
    *
    * @throws IllegalArgumentException if the number is not between 1 and {@link #MAX_REPLICAS}
    */
@@ -76,7 +79,7 @@ public interface Catalog {
    * Names the zone in which the master of a group should be. If the group has no replica there, one
    * moves there. The master is in another zone while no member in this one can lead, or if another
    * member has a higher {@link NodeOptions#masterPriority}. The master of a group without {@link
-   * GroupOptions#balanceMaster} does not move.
+   * GroupOptions#balanceMaster} does not move. The name of {@link Shards} stands for all of them.
    *
    * <p>The future fails with {@link Status#INVALID_NODE} if no full node is in the zone, and with
    * {@link Status#CONFLICT} if the upgrade to format 4 is not finalized.

@@ -59,6 +59,17 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Returns the shards with a name, which need not exist yet. A client returns the same kind of
+   * object. The call sends no message.
+   *
+   * @throws IllegalArgumentException if no shards can have this name
+   * @throws IllegalStateException if this node has no {@link NodeOptions#managed}
+   */
+  default Shards shards(String name) {
+    throw new UnsupportedOperationException("This node has no shards");
+  }
+
+  /**
    * Proposes a value. If it is chosen, the group's state machine executes it exactly once on every
    * replica. All replicas execute the values of a group in the same order. Values that were
    * proposed on this node are executed in the order of the calls.

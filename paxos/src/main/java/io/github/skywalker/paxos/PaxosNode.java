@@ -22,6 +22,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.OwnAddress;
 import io.github.skywalker.network.feed.RoutedFeeds;
@@ -36,6 +37,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.managed.ManagedNode;
+import io.github.skywalker.paxos.managed.RoutedCalls;
 import io.github.skywalker.paxos.node.GroupRegistry;
 import io.github.skywalker.paxos.node.ManagedRegistry;
 import io.github.skywalker.paxos.node.MessageRouter;
@@ -344,11 +346,20 @@ public final class PaxosNode implements Node {
 
   @Override
   public GroupHandle group(String name) {
+    return namedRequests().group(name);
+  }
+
+  @Override
+  public Shards shards(String name) {
+    return namedRequests().shards(name);
+  }
+
+  private RoutedCalls namedRequests() {
     if (managed == null) {
       throw new IllegalStateException(
           "Only managed groups have names. Set NodeOptions.managed, or call the group by its id");
     }
-    return managed.requests().group(name);
+    return managed.requests();
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.VirtualDialer;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.shards.ShardSender;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -28,6 +30,7 @@ public final class VirtualClient implements AutoCloseable {
   private final Duration timeout;
   private final ClientDestinations destinations;
   private final RoutedFeeds feeds;
+  private final ShardSender shards;
   private boolean isClosed;
 
   private VirtualClient(Duration timeout, UnaryOperator<Address> routing, String... addresses) {
@@ -47,6 +50,7 @@ public final class VirtualClient implements AutoCloseable {
             FeedCalls.through(destinations.router(), timeout),
             destinations.watches(),
             bed.clock().loop("client-subscribers"));
+    this.shards = ShardSender.ofClient(destinations.router(), feeds, bed.clock(), LIMITS, timeout);
     loop.execute(destinations::start);
   }
 
@@ -81,11 +85,18 @@ public final class VirtualClient implements AutoCloseable {
     return bed.awaitable(remote(name));
   }
 
+  public Shards shards(String name) {
+    return bed.awaitable(shards.shards(name));
+  }
+
   private RemoteGroup remote(String name) {
     return new RemoteGroup(RoutedGroup.ofClient(name, destinations.router(), feeds, timeout));
   }
 
   public void followCluster(String id) {
+    if (!id.equals(destinations.clusterId())) {
+      shards.leaveCluster();
+    }
     destinations.follow(id);
     bed.awaitable(CompletableFuture.runAsync(() -> {}, loop)).join();
   }

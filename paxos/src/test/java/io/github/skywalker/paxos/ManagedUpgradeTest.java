@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
+import io.github.skywalker.api.Shards;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.AnyLibrary.AnyNode;
 import io.github.skywalker.paxos.AnyLibrary.Sender;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -78,8 +81,10 @@ class ManagedUpgradeTest {
     found(released, released, released, released);
     create(1, REUSED, 3);
     startLoads();
+    assertShardsAreRefused();
 
     restart(PRESENT, 1, 2);
+    assertShardsAreRefused();
     changeGroups(2, 3, 1);
     changeGroups(3, 2, 4);
     assertBackupIsComplete(2);
@@ -152,6 +157,15 @@ class ManagedUpgradeTest {
       Sender client = library.connect(cluster.addresses());
       closer.register(client::close);
       clients.add(client);
+    }
+  }
+
+  /** A node of the release must not take the creation of shards for that of one group. */
+  private void assertShardsAreRefused() throws IOException {
+    try (Client client = Client.connect(cluster.addresses().toArray(String[]::new))) {
+      Shards shards = client.shards("shards");
+      assertRefused("format 7", () -> shards.create(ReleasedNodes.TYPE, 2, 3).join());
+      assertEquals(Status.CONFLICT, shards.of("key").propose(new byte[1]).join().status());
     }
   }
 

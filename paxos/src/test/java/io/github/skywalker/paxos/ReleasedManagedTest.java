@@ -20,6 +20,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.CatalogRecovery;
 import io.github.skywalker.paxos.backup.ClusterBackup;
@@ -95,7 +96,16 @@ class ReleasedManagedTest {
       assertTheCatalogGetsNoCommandOfFormat4();
     }
 
+    Shards shards = nodes.get(0).shards("shards");
+    if (format < 7) {
+      Exception refusal =
+          assertThrows(CompletionException.class, shards.create(ReleasedNodes.TYPE, 2, 1)::join);
+      assertTrue(refusal.getMessage().contains("finalize the upgrade"), refusal.getMessage());
+    }
+
     assertTrue(nodes.get(0).control().finalizeUpgrade().get(30, SECONDS).isFinalized());
+    shards.create(ReleasedNodes.TYPE, 2, 1).get(30, SECONDS);
+    nodes.get(0).control().catalog().deleteGroup("shards").get(30, SECONDS);
     stopAll();
     start(directory, NODES);
 

@@ -3,6 +3,7 @@ package io.github.skywalker.client;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.Dialer;
 import io.github.skywalker.network.SocketLoop;
@@ -11,6 +12,7 @@ import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.shards.ShardSender;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.ThreadLoop;
@@ -54,6 +56,7 @@ public final class Client implements AutoCloseable {
   private final ThreadLoop callbacks;
   private final ClientDestinations destinations;
   private final RoutedFeeds feeds;
+  private final ShardSender shards;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Client(Builder options) throws IOException {
@@ -67,6 +70,8 @@ public final class Client implements AutoCloseable {
       throw failed;
     }
     this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM);
+    RequestRouter.Limits limits =
+        new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes);
     this.destinations =
         new ClientDestinations(
             loop,
@@ -77,7 +82,7 @@ public final class Client implements AutoCloseable {
                 options.addresses,
                 options.clusterId,
                 options.zone,
-                new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes),
+                limits,
                 new SecureRandom().nextLong()));
     this.feeds =
         new RoutedFeeds(
@@ -85,6 +90,7 @@ public final class Client implements AutoCloseable {
             Clock.SYSTEM,
             FeedCalls.through(destinations.router(), timeout),
             destinations.watches());
+    this.shards = ShardSender.ofClient(destinations.router(), feeds, Clock.SYSTEM, limits, timeout);
     loop.execute(destinations::start);
   }
 
@@ -110,6 +116,15 @@ public final class Client implements AutoCloseable {
    */
   public RemoteGroup group(String name) {
     return new RemoteGroup(RoutedGroup.ofClient(name, destinations.router(), feeds, timeout));
+  }
+
+  /**
+   * Returns the shards with a name, which need not exist yet. The call sends no message.
+   *
+   * @throws IllegalArgumentException if no shards can have this name
+   */
+  public Shards shards(String name) {
+    return shards.shards(name);
   }
 
   /**
@@ -166,7 +181,10 @@ public final class Client implements AutoCloseable {
    * @throws IllegalArgumentException if the id is blank
    */
   public void followCluster(String clusterId) {
-    destinations.follow(checkClusterId(clusterId));
+    if (!checkClusterId(clusterId).equals(clusterId())) {
+      shards.leaveCluster();
+    }
+    destinations.follow(clusterId);
   }
 
   private static String checkClusterId(String id) {

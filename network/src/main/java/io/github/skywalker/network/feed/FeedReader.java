@@ -88,15 +88,22 @@ final class FeedReader {
   }
 
   void start() {
-    GroupKey only = selection.group();
+    GroupFinder only = selection.group();
     if (only == null) {
       list(true);
+    } else if (only instanceof GroupFinder.Fixed fixed) {
+      start(fixed.group());
     } else {
-      GroupCursor cursor = new GroupCursor(this, only);
-      cursors.put(only, cursor);
-      starting.add(cursor);
-      cursor.findStart();
+      call(
+          only::find, this::start, (reason, detail) -> fail(new FeedException(reason, "", detail)));
     }
+  }
+
+  private void start(GroupKey only) {
+    GroupCursor cursor = new GroupCursor(this, only);
+    cursors.put(only, cursor);
+    starting.add(cursor);
+    cursor.findStart();
   }
 
   void end() {
@@ -114,17 +121,15 @@ final class FeedReader {
   /* Calls and tasks. None of them continues after the end. */
 
   /** Repeats a call until it has an answer, or a refusal that would stay. */
-  void call(
-      Supplier<CompletableFuture<FeedAnswer>> call,
-      Consumer<FeedAnswer> then,
-      BiConsumer<Reason, String> refused) {
+  <T> void call(
+      Supplier<CompletableFuture<T>> call, Consumer<T> then, BiConsumer<Reason, String> refused) {
     attempt(call.get(), then, refused, () -> later(RETRY_NANOS, () -> call(call, then, refused)));
   }
 
   /** Takes the end of a call. */
-  void attempt(
-      CompletableFuture<FeedAnswer> call,
-      Consumer<FeedAnswer> then,
+  <T> void attempt(
+      CompletableFuture<T> call,
+      Consumer<T> then,
       BiConsumer<Reason, String> refused,
       Runnable mayWorkLater) {
     var unused =

@@ -214,7 +214,7 @@ final class GroupCursor {
   }
 
   private void gone(FeedException error) {
-    if (reader.selection.group() == null) {
+    if (reader.selection.isOfType()) {
       reader.noteDeletion(name, watch.getGroup());
     } else if (reader.consumer != null && !key.name().isEmpty()) {
       reader.consumer.toldOfDeletion(name, () -> reader.fail(error));
@@ -232,7 +232,7 @@ final class GroupCursor {
     hasFailed = true;
     if (next.isPresent()) {
       reader.later(pause, () -> continueAfter(FeedCodec.write(next.get())));
-    } else if (reader.selection.group() != null) {
+    } else if (!reader.selection.isOfType()) {
       reader.fail(error);
     } else {
       phase =

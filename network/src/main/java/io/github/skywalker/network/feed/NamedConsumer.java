@@ -21,7 +21,7 @@ record NamedConsumer(FeedReader reader, String name) {
     return FeedCall.newBuilder()
         .setRegister(name)
         .setCheck(
-            reader.selection.group() == null
+            reader.selection.isOfType()
                 ? FeedCall.Check.HISTORY // The listener has got the deletions of the type.
                 : FeedCall.Check.HISTORY_AND_NAME);
   }

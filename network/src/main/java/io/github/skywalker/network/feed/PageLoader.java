@@ -121,8 +121,7 @@ final class PageLoader {
 
   private void answered(FeedAnswer page) {
     EventPosition reached = cursor.watch.getAfter();
-    if (reader.selection.group() == null
-        && !page.getGroup().getType().equals(reader.selection.type())) {
+    if (reader.selection.isOfType() && !page.getGroup().getType().equals(reader.selection.type())) {
       cursor.refused(Reason.NO_GROUP, "its name belongs to a group of another type");
     } else if (isFirstPage) {
       if (page.hasGroup()) {

@@ -51,12 +51,18 @@ public final class RoutedFeeds implements Feeds {
 
   @Override
   public GroupFeed group(String name) {
-    return new RoutedGroupFeed(this, GroupKey.of(Catalog.checkName("the name of a group", name)));
+    return group(
+        new GroupFinder.Fixed(GroupKey.of(Catalog.checkName("the name of a group", name))));
   }
 
   @Override
   public GroupFeed group(int id) {
-    return new RoutedGroupFeed(this, GroupKey.of(id));
+    return group(new GroupFinder.Fixed(GroupKey.of(id)));
+  }
+
+  /** Returns the feed of a group that each call and each subscription finds first. */
+  public GroupFeed group(GroupFinder group) {
+    return new RoutedGroupFeed(this, group);
   }
 
   @Override

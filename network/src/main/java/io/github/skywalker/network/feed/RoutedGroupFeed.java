@@ -8,7 +8,6 @@ import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.FeedAnswer;
@@ -18,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The feed of one group, with its calls. Immutable. */
 final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
-  private final GroupKey group;
+  private final GroupFinder group;
 
-  RoutedGroupFeed(RoutedFeeds feeds, GroupKey group) {
+  RoutedGroupFeed(RoutedFeeds feeds, GroupFinder group) {
     super(feeds, group, "");
     this.group = group;
   }
@@ -91,6 +90,8 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
   }
 
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
-    return feeds.calls.call(group, call);
+    return group instanceof GroupFinder.Fixed fixed
+        ? feeds.calls.call(fixed.group(), call)
+        : group.find().thenCompose(found -> feeds.calls.call(found, call));
   }
 }

@@ -11,7 +11,6 @@ import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Mirror;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.util.LabelingLogger;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +28,7 @@ class SelectedFeed implements Feed {
   private final Selection selection;
   private final Executor executor;
 
-  SelectedFeed(RoutedFeeds feeds, @Nullable GroupKey group, String type) {
+  SelectedFeed(RoutedFeeds feeds, @Nullable GroupFinder group, String type) {
     this(feeds, new Selection(group, type, ByteString.EMPTY, Selection.End.NEWEST), feeds.threads);
   }
 

@@ -3,7 +3,6 @@ package io.github.skywalker.network.feed;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.Mirror;
-import io.github.skywalker.network.requests.GroupKey;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group null for all groups of the type
  */
-record Selection(@Nullable GroupKey group, String type, ByteString prefix, Start start) {
+record Selection(@Nullable GroupFinder group, String type, ByteString prefix, Start start) {
+  /** Whether the subscription follows all groups of the type. */
+  boolean isOfType() {
+    return group == null;
+  }
+
   /** The first position in each group. */
   sealed interface Start {}
 

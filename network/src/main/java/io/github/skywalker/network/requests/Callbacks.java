@@ -122,7 +122,7 @@ public final class Callbacks {
   }
 
   /** Calls code of the application, and logs its failure. */
-  static void call(Runnable callback) {
+  public static void call(Runnable callback) {
     try {
       callback.run();
     } catch (Throwable fault) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
@@ -207,7 +208,11 @@ public final class RequestRouter<T> implements RequestSender {
         .thenApply(
             answer -> {
               int id = ByteBuffer.wrap(answer).getInt();
-              betweenRequests(() -> leaveFormerGroup(GroupKey.of(create.getName()), id));
+              List<String> names =
+                  Shard.ofGroup(create.getName())
+                      .map(Shard::allGroups)
+                      .orElse(List.of(create.getName()));
+              betweenRequests(() -> names.forEach(name -> leaveFormerGroup(GroupKey.of(name), id)));
               return id;
             });
   }

@@ -65,14 +65,28 @@ public final class RoutedGroup implements GroupHandle {
         router,
         feeds,
         (group, type, replicas) -> {
-          if (replicas < 1 || replicas > Catalog.MAX_REPLICAS) {
-            throw new IllegalArgumentException(
-                "A group needs 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
-          }
-          return router.createGroup(
-              group, Catalog.checkName("the type of a group", type), replicas, timeout);
+          checkCreation(type, replicas);
+          return router.createGroup(group, type, replicas, timeout);
         },
         timeout);
+  }
+
+  /** Throws an {@link IllegalArgumentException} if no cluster can create such a group. */
+  public static void checkCreation(String type, int replicas) {
+    if (replicas < 1 || replicas > Catalog.MAX_REPLICAS) {
+      throw new IllegalArgumentException(
+          "A group needs 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
+    }
+    Catalog.checkName("the type of a group", type);
+  }
+
+  /** Returns the timeout of a handle, or throws an {@link IllegalArgumentException}. */
+  public static Duration checkTimeout(Object handle, Duration time) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          "The timeout of " + handle + " must be between 1 ms and 1 day; got " + time);
+    }
+    return time;
   }
 
   @Override
@@ -82,11 +96,7 @@ public final class RoutedGroup implements GroupHandle {
 
   @Override
   public RoutedGroup withTimeout(Duration time) {
-    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException(
-          "The timeout of " + key + " must be between 1 ms and 1 day; got " + time);
-    }
-    return new RoutedGroup(key.name(), sender, feeds, creation, time, true);
+    return new RoutedGroup(key.name(), sender, feeds, creation, checkTimeout(key, time), true);
   }
 
   @Override

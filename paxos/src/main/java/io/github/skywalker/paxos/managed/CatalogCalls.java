@@ -4,6 +4,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CreationTurns;
 import io.github.skywalker.paxos.group.Group;
@@ -16,6 +17,7 @@ import io.github.skywalker.paxos.managed.catalog.GroupCreation;
 import io.github.skywalker.paxos.managed.catalog.ManualMove;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
+import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
@@ -30,6 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of users to the catalog. Thread: any. */
@@ -98,7 +102,8 @@ final class CatalogCalls implements Catalog {
 
   private CompletableFuture<Integer> create(String name, String type, int replicas) {
     return access
-        .submit(GroupCreation.command(view, name, type, replicas, 0))
+        .loaded() // The command depends on the format of the cluster.
+        .thenCompose(loaded -> access.submit(GroupCreation.command(view, name, type, replicas, 0)))
         .thenCompose(created -> newGroups.created(created.getGroup()));
   }
 
@@ -145,12 +150,40 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> setReplicas(String name, int replicas) {
-    return run(
-        CatalogCommand.newBuilder()
-            .setSetReplicas(
-                CatalogGroup.newBuilder()
-                    .setName(GroupCreation.checkName(name))
-                    .setReplicas(GroupCreation.checkReplicas(replicas))));
+    CatalogGroup.Builder asked =
+        CatalogGroup.newBuilder()
+            .setName(GroupCreation.checkName(name))
+            .setReplicas(GroupCreation.checkReplicas(replicas));
+    return toUser(runForEach(asked.build(), CatalogCommand.Builder::setSetReplicas));
+  }
+
+  /** Runs a command for the group with the asked name, or else for each shard with that name. */
+  private CompletableFuture<Void> runForEach(
+      CatalogGroup asked, BiConsumer<CatalogCommand.Builder, CatalogGroup> setCommand) {
+    Function<String, CompletableFuture<Void>> runFor =
+        name -> {
+          CatalogCommand.Builder command = CatalogCommand.newBuilder();
+          setCommand.accept(command, asked.toBuilder().setName(name).build());
+          return access.run(command);
+        };
+    if (view.catalog().group(asked.getName()) != null) {
+      return runFor.apply(asked.getName());
+    }
+    return access
+        .catchUp()
+        .thenCompose(
+            applied -> {
+              List<CatalogGroup> rows = view.catalog().groupOrShards(asked.getName());
+              if (rows.isEmpty()) {
+                throw new NodeException(
+                    Status.INVALID_NODE, CatalogCommands.noGroup(asked.getName()));
+              }
+              return CompletableFuture.allOf(
+                  rows.stream()
+                      .map(CatalogGroup::getName)
+                      .map(runFor)
+                      .toArray(CompletableFuture<?>[]::new));
+            });
   }
 
   @Override
@@ -161,7 +194,8 @@ final class CatalogCalls implements Catalog {
         access
             .loaded()
             .thenRun(() -> requireFormat4("a preferred zone"))
-            .thenCompose(possible -> access.run(CatalogCommand.newBuilder().setPreferZone(asked))));
+            .thenCompose(
+                possible -> runForEach(asked.build(), CatalogCommand.Builder::setPreferZone)));
   }
 
   private void requireFormat4(String feature) {
@@ -180,6 +214,13 @@ final class CatalogCalls implements Catalog {
     if (known != null && id < GROUP) { // The catalog answers the repetition.
       return run(
           CatalogCommand.newBuilder().setAdopt(known.toBuilder().setName(name).setType(type)));
+    }
+    Optional<String> conflict =
+        Shard.ofGroup(name).isPresent()
+            ? Optional.of("the name \"" + name + "\" is that of a shard. Choose another name")
+            : ShardNames.conflict(view.catalog(), name);
+    if (conflict.isPresent()) {
+      return CompletableFuture.failedFuture(new NodeException(Status.CONFLICT, conflict.get()));
     }
     if (group == null || !group.view().membership().contains(view.self())) {
       return CompletableFuture.failedFuture(

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.base.Throwables;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,8 +54,11 @@ final class GroupEndings {
   private final Set<Ending> pausing = new LinkedHashSet<>();
 
   /** The deleted groups whose end this node has not seen in time, by name. Thread: any. */
-  private final Map<String, EndedGroup> unconfirmed =
-      CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, EndedGroup>build().asMap();
+  private final Map<String, List<EndedGroup>> unconfirmed =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_UNCONFIRMED)
+          .<String, List<EndedGroup>>build()
+          .asMap();
 
   /** The number of deletions and recoveries that all running nodes have known. */
   private volatile long knownRemovals;
@@ -198,35 +203,52 @@ final class GroupEndings {
   CompletableFuture<Void> delete(String name) {
     return whenCurrent(
         () -> {
-          CatalogGroup row = view.catalog().group(name);
-          EndedGroup deleted = unconfirmed.get(name);
-          if (row == null && deleted != null) {
-            return awaitDeletion(deleted);
-          } else if (row == null) {
+          List<CatalogGroup> rows = view.catalog().groupOrShards(name);
+          List<EndedGroup> deleted = unconfirmed.get(name);
+          if (rows.isEmpty() && deleted != null) {
+            return awaitDeletion(name, deleted);
+          }
+          boolean areShards = !rows.isEmpty() && !rows.get(0).getName().equals(name);
+          if (rows.isEmpty() || (areShards && !view.hasFormat7())) {
             throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
           }
-          return requireReachable(row)
-              .thenCompose(reachable -> access.submit(CatalogCommand.newBuilder().setDelete(name)))
+          CatalogCommand.Builder command =
+              areShards
+                  ? CatalogCommand.newBuilder().setDeleteShards(name)
+                  : CatalogCommand.newBuilder().setDelete(name);
+          return forAll(rows, this::requireReachable)
+              .thenCompose(reachable -> access.submit(command))
               .thenCompose(
                   done ->
-                      // Another call may have given the name to a new group, whose members are
-                      // unknown here.
                       awaitDeletion(
-                          done.getGroup() == row.getId()
-                              ? EndedGroup.of(row)
-                              : onAllNodes(name, done.getGroup())));
+                          name,
+                          ended(
+                              name,
+                              rows,
+                              areShards ? done.getShardsList() : List.of(done.getGroup()))));
         });
   }
 
+  private static <T> CompletableFuture<Void> forAll(
+      List<T> groups, Function<T, CompletableFuture<Void>> call) {
+    return CompletableFuture.allOf(groups.stream().map(call).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Another call may have given the name to new groups, whose members are unknown here. */
+  private List<EndedGroup> ended(String name, List<CatalogGroup> rows, List<Integer> deleted) {
+    Map<Integer, CatalogGroup> known = Maps.uniqueIndex(rows, CatalogGroup::getId);
+    return deleted.stream()
+        .map(id -> known.containsKey(id) ? EndedGroup.of(known.get(id)) : onAllNodes(name, id))
+        .toList();
+  }
+
   /** A repetition of the call waits again, although the catalog no longer has the name. */
-  private CompletableFuture<Void> awaitDeletion(EndedGroup group) {
-    return awaitEnd(group, this::isGivenUp)
+  private CompletableFuture<Void> awaitDeletion(String name, List<EndedGroup> groups) {
+    return forAll(groups, group -> awaitEnd(group, this::isGivenUp))
         .whenComplete(
             (ended, failure) -> {
               var unused =
-                  failure == null
-                      ? unconfirmed.remove(group.name())
-                      : unconfirmed.put(group.name(), group);
+                  failure == null ? unconfirmed.remove(name) : unconfirmed.put(name, groups);
             });
   }
 

@@ -2,13 +2,17 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.shards.ShardSender;
 import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -29,12 +33,23 @@ public final class RoutedCalls {
   private final NodeRouters routers;
   private final CatalogCalls calls;
   private final RoutedFeeds feeds;
+  private final ShardSender shards;
 
   RoutedCalls(NodeResources resources, ClusterView view, NodeRouters routers, CatalogCalls calls) {
     this.view = view;
     this.routers = routers;
     this.calls = calls;
     this.feeds = createFeeds(resources);
+    NodeOptions options = resources.options();
+    this.shards =
+        new ShardSender(
+            routers.sender(),
+            feeds,
+            calls::createGroup,
+            routers.shardLookup(),
+            resources.clock(),
+            new RequestRouter.Limits(options.maxPendingProposals(), options.maxPendingBytes()),
+            DEFAULT_TIMEOUT);
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {
@@ -84,6 +99,11 @@ public final class RoutedCalls {
   /** See {@link io.github.skywalker.api.Node#group}. */
   public GroupHandle group(String name) {
     return new RoutedGroup(name, routers.sender(), feeds, calls::createGroup, DEFAULT_TIMEOUT);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#shards}. */
+  public Shards shards(String name) {
+    return shards.shards(name);
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */

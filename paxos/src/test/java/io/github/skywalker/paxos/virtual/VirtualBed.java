@@ -6,6 +6,7 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.RequestId;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.VirtualPorts;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.TestBed;
@@ -127,6 +128,11 @@ public final class VirtualBed implements TestBed {
   /** Returns a handle for whose futures the test can wait. */
   public GroupHandle awaitable(GroupHandle group) {
     return (GroupHandle) new AwaitableCalls(group, timeline).proxy();
+  }
+
+  /** Returns shards for whose futures the test can wait. */
+  public Shards awaitable(Shards shards) {
+    return (Shards) new AwaitableCalls(shards, timeline).proxy();
   }
 
   /** Returns feeds for whose futures the test can wait. */

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.testkit.sim.scenarios.ExperimentRunner;
 import io.github.skywalker.testkit.sim.world.Experiment;
@@ -85,6 +86,7 @@ public final class SimulationOptions {
     private int nodes;
 
     private boolean isManaged;
+    private @Nullable String shards;
     private int groups = 1;
     private int operations = 300;
     private int faults = 30;
@@ -189,6 +191,18 @@ public final class SimulationOptions {
       return this;
     }
 
+    /**
+     * Makes the groups the {@link io.github.skywalker.api.Shards} with this name, so that machines
+     * can send messages to keys. Also sets {@link #managed} and {@link #groups}. Any command can go
+     * to any shard. Default: groups with the names {@code group-0}, {@code group-1} and so on.
+     *
+     * @param count 1 to 100
+     */
+    public Builder shards(String name, int count) {
+      shards = Shard.checkName(name);
+      return managed(true).groups(count);
+    }
+
     /** Sets the approximate number of proposals of all clients: at least 1. Default: 300. */
     public Builder operations(int count) {
       operations = between("operations", count, 1, Integer.MAX_VALUE);
@@ -287,6 +301,7 @@ public final class SimulationOptions {
               List.copyOf(subjects),
               size,
               groups,
+              shards,
               operations,
               faults,
               isManaged,

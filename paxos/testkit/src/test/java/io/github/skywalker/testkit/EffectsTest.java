@@ -13,6 +13,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.testkit.SimulationKitTest.Votes;
 import io.github.skywalker.testkit.sim.SilencedLogs;
 import java.nio.file.Path;
@@ -91,6 +92,21 @@ class EffectsTest {
         .operations(40)
         .faults(5)
         .duration(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void aMessageToAKeyReachesAShardOfTheSimulation() {
+    SimulationOptions options =
+        SimulationOptions.builder(
+                Greeter::new,
+                random -> bytes(Shard.of("accounts", 3, "key-" + random.nextInt(20)).group()))
+            .shards("accounts", 3)
+            .operations(20)
+            .faults(3)
+            .duration(Duration.ofSeconds(2))
+            .build();
+
+    assertTrue(Simulation.run(1, options).messages() > 0);
   }
 
   private static String errorOf(SimulationOptions.Builder options) {

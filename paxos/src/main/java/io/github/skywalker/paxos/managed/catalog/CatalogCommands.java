@@ -18,10 +18,12 @@ import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.proto.Recovery;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.proto.SizeReport;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +47,7 @@ public final class CatalogCommands {
       case REGISTER -> register(command.getRegister());
       case CREATE -> create(command.getCreate());
       case DELETE -> delete(command.getDelete());
+      case DELETE_SHARDS -> deleteShards(command.getDeleteShards());
       case SET_REPLICAS -> setReplicas(command.getSetReplicas());
       case PREFER_ZONE -> preferZone(command.getPreferZone());
       case ADOPT -> adopt(command.getAdopt());
@@ -170,31 +173,48 @@ public final class CatalogCommands {
   /* Groups. */
 
   private CatalogResult create(CreateGroup asked) {
-    CatalogGroup existing = state.group(asked.getName());
-    if (existing != null) {
-      return existing.getType().equals(asked.getType())
-          ? done(existing)
-          : refusal(
-              Status.CONFLICT,
-              "the group \""
-                  + asked.getName()
-                  + "\" exists with the type \""
-                  + existing.getType()
-                  + "\"");
+    List<String> missing = new ArrayList<>();
+    for (String name : ShardNames.groupsOf(asked)) {
+      CatalogGroup existing = state.group(name);
+      if (existing == null) {
+        missing.add(name);
+      } else if (!existing.getType().equals(asked.getType())) {
+        return refusal(
+            Status.CONFLICT,
+            "the group \"" + name + "\" exists with the type \"" + existing.getType() + "\"");
+      }
     }
-    if (asked.getLimit() > 0 && state.groupsOfType(asked.getType()) >= asked.getLimit()) {
+    CatalogResult result = missing.isEmpty() ? DONE : createAll(asked, missing);
+    return result.getRefusal().isEmpty()
+        ? done(Objects.requireNonNull(state.group(asked.getName())))
+        : result;
+  }
+
+  /** Creates all of these groups, or none. */
+  private CatalogResult createAll(CreateGroup asked, List<String> names) {
+    Optional<String> conflict =
+        asked.getKnowsShards() ? ShardNames.conflict(state, asked.getName()) : Optional.empty();
+    if (conflict.isPresent()) {
+      return refusal(Status.CONFLICT, conflict.get());
+    }
+    String eachCounts =
+        names.size() > 1 ? "; each of the " + names.size() + " shards is a group" : "";
+    if (asked.getLimit() > 0
+        && state.groupsOfType(asked.getType()) + names.size() > asked.getLimit()) {
       return refusal(
           Status.CONFLICT,
           "clients may create groups of the type \""
               + asked.getType()
               + "\" only while the cluster has fewer than "
               + asked.getLimit()
+              + eachCounts
               + ". Delete one, or raise ManagedOptions.clientsMayCreate");
     }
-    if (state.namedGroups() >= Catalog.MAX_GROUPS || state.nextGroup() == Integer.MAX_VALUE) {
+    if (state.namedGroups() + names.size() > Catalog.MAX_GROUPS
+        || state.nextGroup() > Integer.MAX_VALUE - names.size()) {
       return refusal(
           Status.UNAVAILABLE,
-          "the cluster has " + state.namedGroups() + " groups, and cannot have more");
+          "the cluster has " + state.namedGroups() + " groups, and cannot have more" + eachCounts);
     }
     Set<Integer> down = new HashSet<>(asked.getDownList());
     List<Placement.Site> sites =
@@ -229,6 +249,11 @@ public final class CatalogCommands {
               + String.join(", and ", NodeShortages.describe(state))
               + ". Repair that, or add nodes");
     }
+    names.forEach(name -> add(name, asked, sites));
+    return DONE;
+  }
+
+  private void add(String name, CreateGroup asked, List<Placement.Site> sites) {
     CatalogGroup catalog = Objects.requireNonNull(state.group(Catalog.GROUP));
     List<Integer> members =
         Placement.ofNewGroup(
@@ -239,7 +264,7 @@ public final class CatalogCommands {
     CatalogGroup group =
         CatalogGroup.newBuilder()
             .setId(state.nextGroup())
-            .setName(asked.getName())
+            .setName(name)
             .setType(asked.getType())
             .setReplicas(asked.getReplicas())
             .addAllFounders(members)
@@ -247,7 +272,6 @@ public final class CatalogCommands {
             .addAllConsumers(state.consumers().of(asked.getType()))
             .build();
     state.add(group);
-    return done(group);
   }
 
   private CatalogResult adopt(CatalogGroup group) {
@@ -291,9 +315,24 @@ public final class CatalogCommands {
     if (group == null) {
       return refusal(Status.INVALID_NODE, noGroup(name));
     }
+    remove(group);
+    return done(group);
+  }
+
+  private CatalogResult deleteShards(String name) {
+    List<CatalogGroup> shards = state.shardsOf(name).toList();
+    if (shards.isEmpty()) {
+      return refusal(Status.INVALID_NODE, noGroup(name));
+    }
+    shards.forEach(this::remove);
+    return CatalogResult.newBuilder()
+        .addAllShards(shards.stream().map(CatalogGroup::getId).toList())
+        .build();
+  }
+
+  private void remove(CatalogGroup group) {
     state.consumers().noteDeletion(group); // First, so that no subscriber sees only the removal.
     state.remove(group);
-    return done(group);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import com.google.common.collect.Collections2;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
@@ -62,6 +63,10 @@ public final class CatalogState {
   private final Set<Integer> failing = new ConcurrentSkipListSet<>();
 
   private final Map<String, Set<Integer>> groupsByType = new ConcurrentHashMap<>();
+
+  /** For each name of shards, their groups. Rule G28. */
+  private final Map<String, Set<Integer>> groupsOfShards = new ConcurrentHashMap<>();
+
   private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
 
   /** For each node, the size of the groups in which it is a member. */
@@ -260,6 +265,19 @@ public final class CatalogState {
         .filter(Objects::nonNull);
   }
 
+  /** Returns the groups of the shards with a name, ordered by id. */
+  public Stream<CatalogGroup> shardsOf(String name) {
+    return groupsOfShards.getOrDefault(name, Set.of()).stream()
+        .map(groups::get)
+        .filter(Objects::nonNull);
+  }
+
+  /** Returns the group with a name, or else the groups of the shards with that name. */
+  public List<CatalogGroup> groupOrShards(String name) {
+    CatalogGroup group = group(name);
+    return group != null ? List.of(group) : shardsOf(name).toList();
+  }
+
   /** See {@link Catalog#namesOf}. */
   public List<String> namesOf(String type) {
     return groupsOf(type).map(CatalogGroup::getName).sorted().toList();
@@ -333,6 +351,12 @@ public final class CatalogState {
       groupsByType
           .computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet())
           .add(group.getId());
+      Shard.ofGroup(group.getName())
+          .map(
+              shard ->
+                  groupsOfShards.computeIfAbsent(
+                      shard.name(), name -> new ConcurrentSkipListSet<>()))
+          .ifPresent(same -> same.add(group.getId()));
     }
     group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
     if (before != null && group.getFormerCount() == 0) {
@@ -375,6 +399,12 @@ public final class CatalogState {
     groupsByType.computeIfPresent(
         group.getType(),
         (type, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same);
+    Shard.ofGroup(group.getName())
+        .ifPresent(
+            shard ->
+                groupsOfShards.computeIfPresent(
+                    shard.name(),
+                    (name, same) -> same.remove(group.getId()) && same.isEmpty() ? null : same));
     own.remove(group.getId());
   }
 

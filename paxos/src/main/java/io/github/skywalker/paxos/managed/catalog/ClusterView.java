@@ -176,6 +176,11 @@ public final class ClusterView {
     return directory.finalizedFormat() >= 6;
   }
 
+  /** Like {@link #hasFormat4}. */
+  public boolean hasFormat7() {
+    return directory.finalizedFormat() >= 7;
+  }
+
   /** Whether the last heartbeat of a node has told that it closes. */
   public boolean hasClosed(int node) {
     return peers.hasClosed(node);

@@ -1,6 +1,10 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.shards.ShardLookup;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CreateGroup;
 
@@ -8,15 +12,25 @@ import io.github.skywalker.proto.CreateGroup;
 public final class GroupCreation {
   private GroupCreation() {}
 
-  /** Returns the command that creates a group. The limit is that for clients, or 0. */
+  /**
+   * Returns the command that creates a group.
+   *
+   * @param limit the limit for clients, or 0
+   * @throws NodeException if the group is a shard, and the cluster cannot have any yet
+   */
   public static CatalogCommand.Builder command(
       ClusterView view, String name, String type, int replicas, int limit) {
+    boolean knowsShards = view.hasFormat7();
+    if (!knowsShards && Shard.ofGroup(name).isPresent() && view.catalog().group(name) == null) {
+      throw new NodeException(Status.CONFLICT, ShardLookup.NEEDS_FORMAT);
+    }
     CreateGroup.Builder create =
         CreateGroup.newBuilder()
             .setName(checkName(name))
             .setType(type)
             .setReplicas(checkReplicas(replicas))
             .setLimit(limit)
+            .setKnowsShards(knowsShards)
             .setNeedsRoom(view.hasFormat6());
     view.catalog()
         .nodes()

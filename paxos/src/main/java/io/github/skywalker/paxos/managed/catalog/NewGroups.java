@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -34,8 +36,25 @@ public final class NewGroups {
     this.clock = clock;
   }
 
-  /** Notes a group that this node's catalog contains. Returns its id when it may be answered. */
-  public synchronized CompletableFuture<Integer> created(int id) {
+  /**
+   * Notes a group that this node's catalog contains, and the other shards if it is one. Returns its
+   * id when it may be answered.
+   */
+  public CompletableFuture<Integer> created(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    Optional<Shard> shard = row == null ? Optional.empty() : Shard.ofGroup(row.getName());
+    if (shard.isEmpty()) {
+      return note(id);
+    }
+    return CompletableFuture.allOf(
+            view.catalog()
+                .shardsOf(shard.get().name())
+                .map(each -> note(each.getId()))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> id);
+  }
+
+  private synchronized CompletableFuture<Integer> note(int id) {
     CompletableFuture<Integer> answer = new CompletableFuture<>();
     boolean waitsForMaster = !isStopped && lacksMaster(id);
     if (!waitsForMaster || groups.size() < limit()) {

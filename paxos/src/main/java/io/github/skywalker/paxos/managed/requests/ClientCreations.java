@@ -51,8 +51,13 @@ final class ClientCreations {
       throw new IllegalArgumentException(
           "clients create groups only in format 4. Upgrade all nodes, and finalize the upgrade");
     }
-    CatalogCommand command =
-        GroupCreation.command(view, asked.getName(), type, asked.getReplicas(), limit).build();
+    CatalogCommand command;
+    try {
+      command =
+          GroupCreation.command(view, asked.getName(), type, asked.getReplicas(), limit).build();
+    } catch (NodeException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
     return catalog
         .proposals()
         .libraryPropose(command.toByteArray())

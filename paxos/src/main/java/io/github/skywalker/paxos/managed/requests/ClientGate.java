@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy;
 import io.github.skywalker.api.ClientPolicy.Action;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
@@ -17,6 +18,7 @@ import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
@@ -47,12 +49,18 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
       case QUERY, QUERY_MACHINE -> inGroup(from, request, Action.READ, ClientGate::refusal);
       case FEED_CALL -> checkCall(from, request, FeedCall.parseFrom(request.getValue()));
       case CREATE_GROUP ->
-          inName(from, request, Action.CREATE, CreateGroup.parseFrom(request.getValue()).getName());
+          checkCreation(from, request, CreateGroup.parseFrom(request.getValue()).getName());
       case PROBE -> checkProbe(from, request);
       case FEED_POLL -> true; // FeedRequests checks each watch, again and again.
       case NODES -> true; // The answer has only the addresses of nodes.
       case RELAYED, NO_KIND, UNRECOGNIZED -> refuse(from, refusal(request, Replies.INVALID_KIND));
     };
+  }
+
+  /** The name of a shard creates all its shards. Rule G28. */
+  private boolean checkCreation(Requester from, GroupRequest request, String name) {
+    return Shard.ofGroup(name).map(Shard::allGroups).orElse(List.of(name)).stream()
+        .allMatch(group -> inName(from, request, Action.CREATE, group));
   }
 
   private boolean checkCall(Requester from, GroupRequest request, FeedCall call) {

@@ -40,6 +40,7 @@ public final class FeedRequests implements WatchedGroups {
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final ConsumerRequests consumers;
+  private final ShardRequests shards;
   private final boolean allowsClients;
 
   public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
@@ -47,6 +48,7 @@ public final class FeedRequests implements WatchedGroups {
     this.view = view;
     this.rights = new ClientRights(resources.options().managed().orElseThrow());
     this.consumers = new ConsumerRequests(view, rights);
+    this.shards = new ShardRequests(view, rights);
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);
   }
@@ -58,6 +60,11 @@ public final class FeedRequests implements WatchedGroups {
   CompletableFuture<?> call(
       Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns) {
     FeedCall call = parse(request);
+    if (!call.getList().getShards().isEmpty() && group.id() == Catalog.GROUP) {
+      return shards
+          .count(from, call.getList().getShards(), group)
+          .thenApply(FeedAnswer::toByteArray);
+    }
     if (call.hasList() && group.id() == Catalog.GROUP) {
       return group
           .reads()

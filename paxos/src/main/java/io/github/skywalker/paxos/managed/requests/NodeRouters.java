@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.network.shards.ShardLookup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
@@ -153,6 +154,11 @@ public final class NodeRouters {
   /** Returns the calls of the application to feeds. */
   public FeedCalls feedCalls(Duration timeout) {
     return (key, call) -> FeedCalls.through(usersOf(key.id()), timeout).call(key, call);
+  }
+
+  /** Returns the application's lookups of shards. */
+  public ShardLookup shardLookup() {
+    return new ShardLookup(usersOf(Catalog.GROUP));
   }
 
   /** Returns the calls between groups. Their futures complete on the loop of the heartbeats. */

@@ -113,7 +113,16 @@ class ManagedScaleTest {
     Draws draws = new Draws(1);
     Experiment size =
         new Experiment(
-            List.of(), NODES, 0, 1, 0, true, Scheduler.SECONDS, (command, output) -> {}, null);
+            List.of(),
+            NODES,
+            0,
+            null,
+            1,
+            0,
+            true,
+            Scheduler.SECONDS,
+            (command, output) -> {},
+            null);
     Swarm swarm = new Swarm(draws, new Seed(Scenario.MANAGED, 1), Reduction.NOTHING, size);
     Trace trace = new Trace(scheduler, false, false);
     Judge judge = new Judge(trace);

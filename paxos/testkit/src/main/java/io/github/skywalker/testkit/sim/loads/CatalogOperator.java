@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.testkit.sim.checks.GroupNames;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
@@ -134,7 +135,10 @@ public final class CatalogOperator implements GroupNames {
   /** Adds the groups of an {@code Experiment}, which {@code Convergence} creates. */
   public void nameGroups() {
     for (int i = 0; i < swarm.groups; i++) {
-      groups.add(new Created("group-" + i, 3));
+      String shards = swarm.experiment == null ? null : swarm.experiment.shards();
+      groups.add(
+          new Created(
+              shards == null ? "group-" + i : new Shard(shards, i, swarm.groups).group(), 3));
     }
   }
 

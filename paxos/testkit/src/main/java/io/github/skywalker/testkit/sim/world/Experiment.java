@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A run with the machines of a user, and its size.
  *
  * @param subjects the machines of each group
+ * @param shards the name of the shards that the groups are; null for single groups
  * @param operations the approximate number of proposals
  * @param faults the approximate number of faults; 0 for none
  * @param isManaged whether the cluster places the groups itself, and moves them
@@ -27,6 +28,7 @@ public record Experiment(
     List<Subject> subjects,
     int nodes,
     int groups,
+    @Nullable String shards,
     int operations,
     int faults,
     boolean isManaged,

@@ -1,0 +1,84 @@
+package io.github.skywalker.api;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A fixed number of managed groups with one name, over which keys are spread. {@link Node#shards}
+ * and {@code Client.shards} both return it.
+ *
+ * <pre>{@code
+ * Shards accounts = client.shards("accounts");
+ * accounts.create("ledger", 64, 3).join();
+ * accounts.of("tenant-7").propose(command);
+ * }</pre>
+ *
+ * <p>Each {@link Shard} is an ordinary group. The key only selects the group, so the commands and
+ * questions must contain it too. {@link Catalog#deleteGroup}, {@link Catalog#setReplicas} and
+ * {@link Catalog#preferZone} take the name of the shards for all of them.
+ *
+ * <p>Thread: any. No method blocks. The futures are completed on the callback thread of the node or
+ * client. They fail with {@link NodeException}: with {@link Status#INVALID_NODE} if no shards have
+ * this name, and with {@link Status#CONFLICT} if the upgrade to format 7 is not finalized.
+ *
+ * <p>Programs do not implement this interface; later versions add methods.
+ */
+public interface Shards {
+
+  /** The name of the shards. */
+  String name();
+
+  /** Returns the same shards with another timeout; see {@link GroupHandle#withTimeout}. */
+  Shards withTimeout(Duration timeout);
+
+  /**
+   * Creates all shards in one step, or none. The call can be repeated after any failure. It also
+   * creates a single shard again that was deleted. A client needs {@link
+   * ManagedOptions#clientsMayCreate}, where each shard counts as a group.
+   *
+   * @param count the number of shards: 1 to {@link Shard#MAX_COUNT}. It cannot be changed.
+   * @return a future that also fails as that of {@link GroupHandle#create} does, and with {@link
+   *     Status#CONFLICT} if the shards exist with another number or type, or a group has their name
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  CompletableFuture<Void> create(String type, int count, int replicas);
+
+  /** Asks the cluster for the number of shards. */
+  CompletableFuture<Integer> count();
+
+  /** Calls {@link #of(byte[])} with the UTF-8 bytes of a key. */
+  GroupHandle of(String key);
+
+  /**
+   * Returns a handle for the shard of a key; see {@link Shard#indexOf}. The call is cheap, and
+   * sends no message. The first requests wait, in their order, until this node or client has
+   * learned the number of shards.
+   *
+   * <p>The handle stays valid if the shards are deleted and created with another number. Requests
+   * to the former shards end with {@link Status#INVALID_NODE}, and later ones go to the new shards.
+   *
+   * <p>{@link GroupHandle#name} returns the {@linkplain Shard#group name of the shard's group}. It
+   * throws an {@link IllegalStateException} until the number is known, so wait for {@link #count}
+   * or {@link #create} first.
+   *
+   * @param key any bytes; the array is copied
+   */
+  GroupHandle of(byte[] key);
+
+  /** Returns the handles of all shards, by their indexes. */
+  CompletableFuture<List<GroupHandle>> all();
+
+  /**
+   * Asks all shards the same question. Each one answers at its own moment, so the answers are no
+   * common snapshot.
+   *
+   * @return the answers by the indexes of the shards. The future fails if any query fails.
+   */
+  CompletableFuture<List<byte[]>> queryAll(byte[] question, ReadConsistency consistency);
+
+  /** Calls {@link #queryAll(byte[], ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */
+  default CompletableFuture<List<byte[]>> queryAll(byte[] question) {
+    return queryAll(question, ReadConsistency.LINEARIZABLE);
+  }
+}

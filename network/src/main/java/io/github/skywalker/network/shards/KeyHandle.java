@@ -1,0 +1,232 @@
+package io.github.skywalker.network.shards;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestSender;
+import io.github.skywalker.network.requests.RoutedGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The handle of a key. Each call finds the key's shard anew. Rule G29. Thread: any. */
+final class KeyHandle implements GroupHandle {
+  private final RoutedShards shards;
+  private final RequestSender requests;
+  private final ShardCounts counts;
+  private final byte[] key;
+
+  KeyHandle(RoutedShards shards, byte[] key) {
+    this.shards = shards;
+    this.requests = shards.sender().requests;
+    this.counts = shards.sender().counts;
+    this.key = key;
+  }
+
+  private GroupKey among(List<GroupKey> groups) {
+    return groups.get(Shard.indexOf(key, groups.size()));
+  }
+
+  /** Returns the group of the key; null while the number of shards is unknown. */
+  private @Nullable GroupKey group() {
+    List<GroupKey> groups = counts.groupsOf(shards.name());
+    return groups == null ? null : among(groups);
+  }
+
+  /** Returns a group that selects the callback thread. */
+  private GroupKey groupOfCallbacks() {
+    GroupKey group = group();
+    return group == null ? GroupKey.of(shards.name()) : group;
+  }
+
+  private void hold(
+      int bytes,
+      Duration timeout,
+      BiConsumer<GroupKey, Duration> send,
+      BiConsumer<Status, String> fail) {
+    counts.hold(
+        shards.name(),
+        bytes,
+        timeout,
+        new ShardCounts.Request() {
+          @Override
+          public void send(List<GroupKey> groups, Duration timeLeft) {
+            send.accept(among(groups), timeLeft);
+          }
+
+          @Override
+          public void fail(Status status, String why) {
+            fail.accept(status, why);
+          }
+        });
+  }
+
+  private void noteEnd(Status status) {
+    if (status == Status.INVALID_NODE) {
+      counts.doubt(shards.name());
+    }
+  }
+
+  @Override
+  public String name() {
+    List<GroupKey> groups = counts.lastGroupsOf(shards.name());
+    if (groups == null) {
+      throw new IllegalStateException(
+          "The group of a key depends on the number of "
+              + shards
+              + ", which is not known yet. Wait for Shards.count first");
+    }
+    return among(groups).name();
+  }
+
+  @Override
+  public GroupHandle withTimeout(Duration timeout) {
+    return new KeyHandle(shards.withTimeout(timeout), key);
+  }
+
+  @Override
+  public CompletableFuture<Integer> create(String type, int replicas) {
+    RoutedGroup.checkCreation(type, replicas);
+    return shards
+        .askForGroups()
+        .thenCompose(
+            groups -> shards.sender().creation.createGroup(among(groups).name(), type, replicas));
+  }
+
+  @Override
+  public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
+    requireNonNull(callback, "callback");
+    GroupKey group = group();
+    if (group != null) {
+      boolean setsTimeout = shards.isTimeoutSet() && options.timeout().isEmpty();
+      send(group, value, setsTimeout ? options.withTimeout(shards.timeout()) : options, callback);
+      return;
+    }
+    hold(
+        value.length,
+        options.timeout().orElse(shards.timeout()),
+        (found, timeLeft) ->
+            send(
+                found,
+                value,
+                options.withTimeout(timeLeft),
+                result -> counts.outsideLock(() -> callback.done(result))),
+        (status, why) -> callback.done(ProposeResult.of(status, why)));
+  }
+
+  private void send(GroupKey group, byte[] value, ProposeOptions how, ProposeCallback callback) {
+    requests.propose(
+        group,
+        value,
+        how,
+        shards.timeout(),
+        result -> {
+          noteEnd(result.status());
+          callback.done(result);
+        });
+  }
+
+  @Override
+  public CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options) {
+    CompletableFuture<ProposeResult> result = newFuture();
+    propose(value, options, result::complete);
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
+    return query(OptionalInt.empty(), question, consistency);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(
+      int machineId, byte[] question, ReadConsistency consistency) {
+    return query(OptionalInt.of(machineId), question, consistency);
+  }
+
+  private CompletableFuture<byte[]> query(
+      OptionalInt machine, byte[] question, ReadConsistency consistency) {
+    requireNonNull(consistency, "consistency");
+    CompletableFuture<byte[]> answer = newFuture();
+    BiConsumer<GroupKey, Duration> send =
+        (group, timeout) ->
+            pass(requests.query(group, machine, question, consistency, timeout), answer);
+    GroupKey group = group();
+    if (group != null) {
+      send.accept(group, shards.timeout());
+    } else {
+      hold(
+          question.length,
+          shards.timeout(),
+          send,
+          (status, why) ->
+              answer.completeExceptionally(
+                  new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));
+    }
+    return answer;
+  }
+
+  private <T extends @Nullable Object> void pass(
+      CompletableFuture<T> from, CompletableFuture<T> to) {
+    var unused =
+        from.whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                counts.outsideLock(() -> to.complete(value));
+              } else {
+                noteEnd(ControlResult.ofFailure(failure).status());
+                counts.outsideLock(() -> to.completeExceptionally(failure));
+              }
+            });
+  }
+
+  /** While the number is unknown, one proposal has room. Its result tells if no shards exist. */
+  @Override
+  public boolean hasRoom() {
+    GroupKey group = group();
+    return group != null ? requests.hasRoom(group) : !counts.holdsRequests(shards.name());
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom() {
+    if (!counts.holdsRequests(shards.name())) {
+      return requests.awaitRoom(groupOfCallbacks());
+    }
+    CompletableFuture<Void> room = newFuture();
+    hold(
+        0,
+        shards.timeout(),
+        (group, timeLeft) -> pass(requests.awaitRoom(group), room),
+        (status, why) -> room.complete(null));
+    return room;
+  }
+
+  @Override
+  public GroupFeed feed() {
+    return shards.sender().feeds.group(() -> shards.askForGroups().thenApply(this::among));
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
+    return requests.newFuture(groupOfCallbacks());
+  }
+
+  @Override
+  public String toString() {
+    GroupKey group = group();
+    return group == null ? "one of " + shards : group.toString();
+  }
+}

@@ -1,0 +1,87 @@
+package io.github.skywalker.network.shards;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Shards;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RoutedGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The shards with one name, in a node or a client. Thread: any.
+ *
+ * @param isTimeoutSet whether the caller has set the timeout, so that it replaces that of a group
+ */
+record RoutedShards(ShardSender sender, String name, Duration timeout, boolean isTimeoutSet)
+    implements Shards {
+
+  @Override
+  public RoutedShards withTimeout(Duration time) {
+    return new RoutedShards(sender, name, RoutedGroup.checkTimeout(this, time), true);
+  }
+
+  @Override
+  public CompletableFuture<Void> create(String type, int count, int replicas) {
+    int cluster = sender.counts.cluster();
+    return sender
+        .creation
+        .createGroup(new Shard(name, 0, count).group(), type, replicas) // Rule G28.
+        .thenAccept(id -> sender.counts.learn(name, count, cluster));
+  }
+
+  /** Asks the cluster for the groups of the shards. */
+  CompletableFuture<List<GroupKey>> askForGroups() {
+    return sender.counts.ask(name, timeout);
+  }
+
+  @Override
+  public CompletableFuture<Integer> count() {
+    return askForGroups().thenApply(List::size);
+  }
+
+  @Override
+  public GroupHandle of(String key) {
+    return new KeyHandle(this, key.getBytes(UTF_8));
+  }
+
+  @Override
+  public GroupHandle of(byte[] key) {
+    return new KeyHandle(this, key.clone());
+  }
+
+  @Override
+  public CompletableFuture<List<GroupHandle>> all() {
+    return askForGroups().thenApply(groups -> groups.stream().map(this::handleOf).toList());
+  }
+
+  private GroupHandle handleOf(GroupKey group) {
+    GroupHandle handle =
+        new RoutedGroup(group.name(), sender.requests, sender.feeds, sender.creation, timeout);
+    return isTimeoutSet ? handle.withTimeout(timeout) : handle;
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> queryAll(byte[] question, ReadConsistency consistency) {
+    requireNonNull(question, "question");
+    requireNonNull(consistency, "consistency");
+    return all()
+        .thenCompose(
+            shards -> {
+              List<CompletableFuture<byte[]>> answers =
+                  shards.stream().map(shard -> shard.query(question, consistency)).toList();
+              return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                  .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+            });
+  }
+
+  @Override
+  public String toString() {
+    return "the shards \"" + name + "\"";
+  }
+}

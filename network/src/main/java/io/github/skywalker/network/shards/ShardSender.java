@@ -1,0 +1,66 @@
+package io.github.skywalker.network.shards;
+
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.Shards;
+import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.network.requests.RequestSender;
+import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.requests.RoutedGroup.Creation;
+import io.github.skywalker.util.Clock;
+import java.time.Duration;
+
+/** The parts that all shards of one node or client share. Thread: any. */
+public final class ShardSender {
+  final RequestSender requests;
+  final RoutedFeeds feeds;
+  final Creation creation;
+  final ShardCounts counts;
+  final Duration defaultTimeout;
+
+  /**
+   * Creates a sender, and sends no message.
+   *
+   * @param limits bounds the requests that wait for a number of shards
+   */
+  public ShardSender(
+      RequestSender requests,
+      RoutedFeeds feeds,
+      Creation creation,
+      ShardLookup lookup,
+      Clock clock,
+      Limits limits,
+      Duration defaultTimeout) {
+    this.requests = requests;
+    this.feeds = feeds;
+    this.creation = creation;
+    this.counts = new ShardCounts(lookup, clock, limits);
+    this.defaultTimeout = defaultTimeout;
+  }
+
+  /** Returns the sender of a client. */
+  public static ShardSender ofClient(
+      RequestRouter<?> router, RoutedFeeds feeds, Clock clock, Limits limits, Duration timeout) {
+    ShardLookup lookup = new ShardLookup(router);
+    // Without the lookup, a node of 0.6.0 would create a single ordinary group.
+    Creation creation =
+        (group, type, replicas) -> {
+          RoutedGroup.checkCreation(type, replicas);
+          return lookup
+              .countOrZero(Shard.ofGroup(group).orElseThrow().name(), timeout)
+              .thenCompose(count -> router.createGroup(group, type, replicas, timeout));
+        };
+    return new ShardSender(router, feeds, creation, lookup, clock, limits, timeout);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#shards}. */
+  public Shards shards(String name) {
+    return new RoutedShards(this, Shard.checkName(name), defaultTimeout, false);
+  }
+
+  /** Called before a client changes to another cluster. */
+  public void leaveCluster() {
+    counts.leaveCluster();
+  }
+}

@@ -1,0 +1,62 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.api.Shard;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CreateGroup;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps each name for one group, or for shards with one number and one type. Rule G28.
+ * Deterministic. Thread: any.
+ */
+public final class ShardNames {
+  private ShardNames() {}
+
+  /** Returns the numbers that the shards with a name have. Only format 6 can leave several. */
+  public static List<Integer> countsOf(CatalogState state, String name) {
+    return state
+        .shardsOf(name)
+        .map(row -> Shard.ofGroup(row.getName()).orElseThrow().count())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the names of the groups that a creation includes, whether they exist or not. */
+  static List<String> groupsOf(CreateGroup asked) {
+    return Shard.ofGroup(asked.getName())
+        .filter(shard -> asked.getKnowsShards())
+        .map(Shard::allGroups)
+        .orElse(List.of(asked.getName()));
+  }
+
+  /** Returns the reason why a name cannot be given to a new group; empty if it can. */
+  public static Optional<String> conflict(CatalogState state, String group) {
+    Optional<Shard> shard = Shard.ofGroup(group);
+    if (shard.isEmpty()) {
+      return state
+          .shardsOf(group)
+          .findAny()
+          .map(any -> "the name \"" + group + "\" belongs to shards. Use them, or another name");
+    }
+    String name = shard.get().name();
+    CatalogGroup namesake = state.group(name);
+    if (namesake != null) {
+      return Optional.of(
+          "the name \"" + name + "\" belongs to a single group. Give the shards another name");
+    }
+    int asked = shard.get().count();
+    return countsOf(state, name).stream()
+        .filter(count -> count != asked)
+        .findFirst()
+        .map(
+            count ->
+                "the cluster has "
+                    + count
+                    + " shards with the name \""
+                    + name
+                    + "\", and not "
+                    + asked
+                    + ". Their number cannot be changed: use that number, or another name");
+  }
+}
