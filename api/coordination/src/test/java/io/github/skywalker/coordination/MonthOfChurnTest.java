@@ -23,6 +23,7 @@ import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.ReachableHeap;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.simulation.CrashDisk.Operation;
@@ -313,10 +314,11 @@ class MonthOfChurnTest {
   private Resources measure() throws IOException, ReflectiveOperationException {
     assertEquals(3, cluster.catalog(0).layout().nodes().size());
     cluster.runningNodes().forEach(node -> assertEquals(List.of(), node.health().problems()));
-    SortedMap<String, Long> heap =
-        ReachableHeap.of(
+    SortedMap<String, Long> heap = new TreeMap<>();
+    ReachableHeap.of(
             List.of(bed.inside(cluster.node(0)), bed.inside(cluster.node(1)), resident),
-            object -> OF_TEST.contains(object.getClass().getNestHost().getSimpleName()));
+            object -> OF_TEST.contains(object.getClass().getNestHost().getSimpleName()))
+        .forEach((field, size) -> heap.put(field, size.bytes()));
     heap.keySet().removeIf(VARYING.asMatchPredicate());
     long logBytes = sizeOf(cluster.dataDirectory(0).resolve("log"));
     long fileBytes = sizeOf(cluster.dataDirectory(0)) - logBytes;

@@ -67,7 +67,6 @@ final class UpgradeTest {
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
       awaitNewVersion(acme);
-      backUp(released, acme);
       upgradeAllButNode3(released, acme, "format-3");
       finishUpgrade(released, client, 0);
     }
@@ -85,16 +84,17 @@ final class UpgradeTest {
     String founder = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
     String released = Releases.jar("--ledger");
     found(founder);
+    run(founder, Main.class, "open", "acme", "a0", "--nodes=" + address(1));
+    operate("checkpoint");
+    for (int node = 1; node <= 3; node++) {
+      nodes.stop(node, PATIENCE_SECONDS);
+    }
+    for (int node = 1; node <= 3; node++) {
+      start(node, released);
+    }
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
       open(acme, 0, 10_000);
-      backUp(founder, acme);
-      for (int node = 1; node <= 3; node++) {
-        nodes.stop(node, PATIENCE_SECONDS);
-      }
-      for (int node = 1; node <= 3; node++) {
-        start(node, released);
-      }
       upgradeAllButNode3(released, acme, "state");
       assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
       assertThrows(RefusedException.class, () -> transferToNobody(acme));
@@ -120,18 +120,15 @@ final class UpgradeTest {
     operate("create-group?name=acme&type=ledger&replicas=3");
   }
 
-  private void backUp(String released, RemoteGroup acme) throws Exception {
-    checkpointAndDeposit(acme);
-    run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
-  }
-
   /**
-   * Upgrades the nodes 1 and 2 with a step back, and empties node 3.
+   * Takes a backup, upgrades the nodes 1 and 2 with a step back, and empties node 3.
    *
    * @param checkpointFile the name of a file that the checkpoints of the tenant have
    */
   private void upgradeAllButNode3(String released, RemoteGroup acme, String checkpointFile)
       throws Exception {
+    checkpointAndDeposit(acme);
+    run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
     deposit(acme);
 
     restart(1, Jvm.CLASS_PATH);

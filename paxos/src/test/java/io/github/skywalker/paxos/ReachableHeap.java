@@ -1,4 +1,4 @@
-package io.github.skywalker.coordination;
+package io.github.skywalker.paxos;
 
 import java.lang.ref.Reference;
 import java.lang.reflect.Array;
@@ -25,8 +25,17 @@ import org.jspecify.annotations.Nullable;
  * Each object counts for the nearest field of this project on its shortest path, so a difference of
  * two results names a leak.
  */
-final class ReachableHeap {
+public final class ReachableHeap {
   private static final String PROJECT = "io.github.skywalker.";
+
+  /** Some objects, and their bytes. */
+  public record Size(long objects, long bytes) {
+    static final Size ZERO = new Size(0, 0);
+
+    Size plus(Size other) {
+      return new Size(objects + other.objects, bytes + other.bytes);
+    }
+  }
 
   private record Reached(Object object, String owner) {}
 
@@ -53,19 +62,19 @@ final class ReachableHeap {
   }
 
   /**
-   * Returns the bytes by the names of their fields.
+   * Returns the sizes by the names of their fields.
    *
    * @param isOutside selects objects that neither count nor lead to others
    */
-  static SortedMap<String, Long> of(Collection<?> roots, Predicate<Object> isOutside)
+  public static SortedMap<String, Size> of(Collection<?> roots, Predicate<Object> isOutside)
       throws ReflectiveOperationException {
     ReachableHeap heap = new ReachableHeap(isOutside);
     roots.forEach(root -> heap.reach(root, "root"));
-    SortedMap<String, Long> bytes = new TreeMap<>();
+    SortedMap<String, Size> sizes = new TreeMap<>();
     for (Reached next = heap.waiting.poll(); next != null; next = heap.waiting.poll()) {
-      bytes.merge(next.owner, (heap.visit(next) + 7) / 8 * 8, Long::sum);
+      sizes.merge(next.owner, new Size(1, (heap.visit(next) + 7) / 8 * 8), Size::plus);
     }
-    return bytes;
+    return sizes;
   }
 
   private void reach(@Nullable Object object, String owner) {
