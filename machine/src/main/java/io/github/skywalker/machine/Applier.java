@@ -9,7 +9,6 @@ import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +29,6 @@ public final class Applier {
     /** Returns the value of an instance that the log contains. */
     Value read(long instance) throws IOException;
   }
-
-  /** The approximate memory that a value uses in addition to its bytes. */
-  private static final int VALUE_OVERHEAD_BYTES = 256;
-
-  /** The approximate memory that each entry of a value uses in addition to its bytes. */
-  private static final int ENTRY_OVERHEAD_BYTES = 96;
 
   /** Machines that have not been called yet. */
   public static final class MachineSet {
@@ -68,7 +61,6 @@ public final class Applier {
   private final MachineRunner runner;
   private final Captures captures;
   private final ApplyQueue queue;
-  private final BiFunction<List<StateMachine>, BooleanSupplier, CommandPipeline> preparation;
   private final ValueReader log;
   private volatile long addedUpTo;
 
@@ -91,12 +83,14 @@ public final class Applier {
       ApplyListener listener) {
     this.log = log;
     this.loop = loop;
-    this.queue = new ApplyQueue(loop, new BacklogSteps(), budget);
-    this.preparation =
-        (its, stopped) -> new CommandPipeline(group, its, results, feed, clock, stopped);
+    this.queue = new ApplyQueue(loop, new Steps(), budget);
     this.runner =
         new MachineRunner(
-            group, loop, stopped -> preparation.apply(machines, stopped), outputs, listener);
+            group,
+            loop,
+            stopped -> new CommandPipeline(group, machines, results, feed, clock, stopped),
+            outputs,
+            listener);
     this.captures = new Captures(runner, queue, loop);
   }
 
@@ -114,14 +108,7 @@ public final class Applier {
    */
   public void add(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
     addedUpTo = instance;
-    int bytes = value.bytes().length;
-    queue.addValue(
-        new ApplyQueue.QueuedValue(
-            instance,
-            bytes,
-            bytes + VALUE_OVERHEAD_BYTES + value.entries().size() * ENTRY_OVERHEAD_BYTES,
-            new Backlog.Waiting(callers, verdicts)),
-        () -> runner.apply(instance, value, time, verdicts, callers));
+    queue.addValue(instance, value, time, verdicts, callers);
   }
 
   /**
@@ -196,7 +183,7 @@ public final class Applier {
    * @throws IllegalArgumentException if they differ from the present ones in their ids
    */
   public MachineSet prepare(List<StateMachine> next) {
-    CommandPipeline prepared = preparation.apply(next, runner::isStopped);
+    CommandPipeline prepared = runner.pipeline().successor(next);
     if (!prepared.machines().canReplace(runner.machines())) {
       throw new IllegalArgumentException("they must have the ids of the former ones");
     }
@@ -383,8 +370,14 @@ public final class Applier {
     queue.addTask(null, () -> runner.covered(caller, Verdict.EXECUTE));
   }
 
-  /** Handles the instances of a backlog. Thread: apply loop. */
-  private final class BacklogSteps implements ApplyQueue.BacklogHandler {
+  /** Passes the instances of the queue to the runner. Thread: apply loop. */
+  private final class Steps implements ApplyQueue.Handler {
+
+    @Override
+    public void apply(
+        long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+      runner.apply(instance, value, time, verdicts, callers);
+    }
 
     @Override
     public int apply(BuiltInState state, long instance, Callers callers) throws IOException {

@@ -1,10 +1,12 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +14,17 @@ import org.jspecify.annotations.Nullable;
  * tasks of the apply loop, with the values in memory. When the values use too much memory, later
  * ones are added to a {@link Backlog}, which does not keep values in memory, until the machines
  * have caught up. Rule Q4.
+ *
+ * <p>Guarded by this object. Its lock is also held while tasks are passed to the loop, so that they
+ * stay in order.
  */
 final class ApplyQueue {
 
-  /** Handles the instances of a backlog. Thread: apply loop. */
-  interface BacklogHandler {
+  /** Handles the instances whose turn has come. Thread: apply loop. */
+  interface Handler {
+
+    /** Applies a value that was kept in memory. */
+    void apply(long instance, Value value, long time, List<Verdict> verdicts, Callers callers);
 
     /**
      * Reads the value of an instance from the log, and applies it. Returns its size in bytes.
@@ -25,7 +33,7 @@ final class ApplyQueue {
      */
     int apply(BuiltInState state, long instance, Callers callers) throws IOException;
 
-    /** Called if {@link #apply} has thrown an exception. No later value can be applied. */
+    /** Called if a value from the log has caused an exception. No later value can be applied. */
     void failed(long instance, Callers callers, Throwable why);
 
     /** Called if a checkpoint covers the instance, so that it is not applied. */
@@ -35,35 +43,30 @@ final class ApplyQueue {
     void lost(Callers callers);
   }
 
-  /**
-   * The next chosen value.
-   *
-   * @param bytes the size of the value in bytes
-   * @param heldBytes the approximate memory that the value uses
-   * @param waiting the callers that wait for its entries
-   */
-  record QueuedValue(long instance, int bytes, int heldBytes, Backlog.Waiting waiting) {}
+  /** The approximate memory that a value uses in addition to its bytes. */
+  private static final int VALUE_OVERHEAD_BYTES = 256;
+
+  /** The approximate memory that each entry of a value uses in addition to its bytes. */
+  private static final int ENTRY_OVERHEAD_BYTES = 96;
+
+  private static final AtomicLongFieldUpdater<ApplyQueue> UNAPPLIED =
+      AtomicLongFieldUpdater.newUpdater(ApplyQueue.class, "unappliedBytes");
 
   /** The number of steps after which other groups on the same loop can run. */
   private static final int MAX_STEPS_AT_ONCE = 64;
 
   private final Executor loop;
-  private final BacklogHandler handler;
+  private final Handler handler;
   private final LogGate gate;
   private final UnappliedBudget budget;
   private final UnappliedBudget.Share share;
-  private final AtomicLong unappliedBytes = new AtomicLong();
-  private final AtomicLong heldBytes = new AtomicLong();
-
-  // Guards `backlogs`, `gate` and `abandoned`. Also held while tasks are passed to the loop, so
-  // that they stay in order.
-  private final Object lock = new Object();
+  private volatile long unappliedBytes;
 
   /**
    * Usually empty. Contains two backlogs if values were added after a checkpoint that is loaded
    * after the first backlog.
    */
-  private final ArrayDeque<Backlog> backlogs = new ArrayDeque<>();
+  private List<Backlog> backlogs = List.of();
 
   private boolean abandoned;
   private volatile boolean hasBacklog;
@@ -71,7 +74,7 @@ final class ApplyQueue {
   /** See {@link #expectValues}. Thread: the one that adds values. */
   private @Nullable BuiltInState beforeNext;
 
-  ApplyQueue(Executor loop, BacklogHandler handler, UnappliedBudget budget) {
+  ApplyQueue(Executor loop, Handler handler, UnappliedBudget budget) {
     this.budget = budget;
     this.share = budget.new Share();
     this.loop = loop;
@@ -79,50 +82,85 @@ final class ApplyQueue {
     this.gate = new LogGate(loop);
   }
 
-  /**
-   * Adds a value.
-   *
-   * @param apply the task that applies the value if it is kept in memory
-   */
+  /** See {@link Applier#add}. */
   @NotInlined
-  void addValue(QueuedValue value, Runnable apply) {
-    unappliedBytes.addAndGet(value.bytes);
-    synchronized (lock) {
-      if (beforeNext != null && beforeNext.executedUpTo() + 1 == value.instance) {
-        openUnlessOpen(beforeNext);
+  synchronized void addValue(
+      long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+    UNAPPLIED.addAndGet(this, value.bytes().length);
+    if (beforeNext != null && beforeNext.executedUpTo() + 1 == instance) {
+      openUnlessOpen(beforeNext);
+    }
+    Backlog last = last();
+    if (last != null && !last.isCovered()) {
+      last.addInstance(instance, value.bytes().length, new Backlog.Waiting(callers, verdicts));
+      return;
+    }
+    share.take(heapBytesOf(value));
+    addTask(null, new HeldValue(this, instance, value, time, verdicts, callers));
+  }
+
+  private static int heapBytesOf(Value value) {
+    return value.bytes().length
+        + VALUE_OVERHEAD_BYTES
+        + value.entries().size() * ENTRY_OVERHEAD_BYTES;
+  }
+
+  /** The task for a value that is kept in memory. */
+  private record HeldValue(
+      ApplyQueue queue,
+      long instance,
+      Value value,
+      long time,
+      List<Verdict> verdicts,
+      Callers callers)
+      implements LogGate.AfterLog {
+
+    @Override
+    @NotInlined
+    public void run() {
+      try {
+        queue.handler.apply(instance, value, time, verdicts, callers);
+      } finally {
+        release();
       }
-      Backlog last = backlogs.peekLast();
-      if (last != null && !last.isCovered()) {
-        last.addInstance(value.instance, value.bytes, value.waiting);
-        return;
+    }
+
+    @Override
+    public void abandon() {
+      try {
+        queue.handler.lost(callers);
+      } finally {
+        release();
       }
-      heldBytes.addAndGet(value.heldBytes);
-      share.take(value.heldBytes);
-      addTask(
-          null,
-          new LogGate.AfterLog(
-              value.instance,
-              () -> finish(value, apply),
-              () -> finish(value, () -> handler.lost(value.waiting.callers()))));
+    }
+
+    private void release() {
+      queue.share.giveBack(heapBytesOf(value));
+      UNAPPLIED.addAndGet(queue, -value.bytes().length);
     }
   }
 
-  /** Runs the last step of a value that is kept in memory. */
-  @NotInlined
-  private void finish(QueuedValue value, Runnable step) {
-    try {
-      step.run();
-    } finally {
-      heldBytes.addAndGet(-value.heldBytes);
-      share.giveBack(value.heldBytes);
-      unappliedBytes.addAndGet(-value.bytes);
+  /** The task for a checkpoint. It is loaded even if the log is abandoned. */
+  private record Load(long instance, Runnable load) implements LogGate.AfterLog {
+    @Override
+    public void run() {
+      load.run();
     }
+
+    @Override
+    public void abandon() {
+      load.run();
+    }
+  }
+
+  private @Nullable Backlog last() {
+    return backlogs.isEmpty() ? null : backlogs.get(backlogs.size() - 1);
   }
 
   /** Adds a task; see {@link Applier#inOrder(Object, Runnable)}. */
   void addTask(@Nullable Object kind, Runnable task) {
-    synchronized (lock) {
-      Backlog last = backlogs.peekLast();
+    synchronized (this) {
+      Backlog last = last();
       if (last != null) {
         last.addTask(kind, task);
       } else {
@@ -136,22 +174,22 @@ final class ApplyQueue {
    * before.
    */
   void restore(long instance, Runnable load) {
-    synchronized (lock) {
+    synchronized (this) {
       backlogs.forEach(Backlog::markCovered);
-      addTask(null, new LogGate.AfterLog(instance, load, load));
+      addTask(null, new Load(instance, load));
       continueIfWaiting();
     }
   }
 
   /** Adds instances that were added before once more. All earlier backlogs must be covered. */
   void replay(Backlog again) {
-    synchronized (lock) {
+    synchronized (this) {
       open(again);
     }
   }
 
   private void open(Backlog backlog) {
-    backlogs.add(backlog);
+    backlogs = SmallLists.with(backlogs, backlog);
     hasBacklog = true;
     if (backlogs.size() == 1) {
       gate.execute(this::catchUp);
@@ -166,8 +204,8 @@ final class ApplyQueue {
   /** See {@link Applier#limit}. */
   boolean limit(BuiltInState state, long maxBytes) {
     beforeNext = null;
-    if (heldBytes.get() > Math.min(maxBytes, budget.freeBytes())) {
-      synchronized (lock) {
+    if (share.bytes() > Math.min(maxBytes, budget.freeBytes())) {
+      synchronized (this) {
         openUnlessOpen(state);
       }
     }
@@ -176,7 +214,7 @@ final class ApplyQueue {
 
   /** Makes the values after a state go to a backlog. */
   private void openUnlessOpen(BuiltInState state) {
-    Backlog last = backlogs.peekLast();
+    Backlog last = last();
     if (last == null || last.isCovered()) {
       open(new Backlog(state.copy(), state.executedUpTo()));
     }
@@ -188,16 +226,16 @@ final class ApplyQueue {
   }
 
   long unappliedBytes() {
-    return unappliedBytes.get();
+    return unappliedBytes;
   }
 
   long heldBytes() {
-    return heldBytes.get();
+    return share.bytes();
   }
 
   /** Sets the instance up to which the log can be read. */
   void setReadableUpTo(long instance) {
-    synchronized (lock) {
+    synchronized (this) {
       backlogs.forEach(backlog -> backlog.setReadableUpTo(instance));
       continueIfWaiting();
     }
@@ -205,7 +243,7 @@ final class ApplyQueue {
 
   /** See {@link Applier#setLoggedUpTo}. */
   void setLoggedUpTo(long instance) {
-    synchronized (lock) {
+    synchronized (this) {
       gate.setLoggedUpTo(instance);
       continueIfWaiting();
     }
@@ -213,7 +251,7 @@ final class ApplyQueue {
 
   /** Reports the instances of the backlogs, and those that wait for the log, as lost. */
   void abandon() {
-    synchronized (lock) {
+    synchronized (this) {
       abandoned = true;
       gate.abandon();
     }
@@ -231,8 +269,7 @@ final class ApplyQueue {
   }
 
   private void continueIfWaiting() {
-    Backlog current = backlogs.peekFirst();
-    if (current != null && current.setWaitingForLog(false)) {
+    if (!backlogs.isEmpty() && backlogs.get(0).setWaitingForLog(false)) {
       loop.execute(this::catchUp);
     }
   }
@@ -241,7 +278,7 @@ final class ApplyQueue {
   private void catchUp() {
     for (int steps = 0; ; steps++) {
       Runnable step;
-      synchronized (lock) {
+      synchronized (this) {
         Backlog current = first();
         if (current == null) {
           hasBacklog = false;
@@ -267,14 +304,12 @@ final class ApplyQueue {
   }
 
   private @Nullable Backlog first() {
-    Backlog first = backlogs.peekFirst();
-    while (first != null && first.isEmpty()) {
+    while (!backlogs.isEmpty() && backlogs.get(0).isEmpty()) {
       // The remaining bytes belong to instances that were covered or lost.
-      unappliedBytes.addAndGet(-first.bytes());
-      backlogs.removeFirst();
-      first = backlogs.peekFirst();
+      UNAPPLIED.addAndGet(this, -backlogs.get(0).bytes());
+      backlogs = SmallLists.without(backlogs, backlogs.get(0));
     }
-    return first;
+    return backlogs.isEmpty() ? null : backlogs.get(0);
   }
 
   private @Nullable Runnable next(Backlog current) {
@@ -304,8 +339,8 @@ final class ApplyQueue {
     try {
       int bytes = handler.apply(current.state(), instance, waiting.callers());
       if (current.hasCounted(instance)) {
-        unappliedBytes.addAndGet(-bytes);
-        synchronized (lock) {
+        UNAPPLIED.addAndGet(this, -bytes);
+        synchronized (this) {
           current.applied(bytes);
         }
       }
@@ -323,7 +358,7 @@ final class ApplyQueue {
   }
 
   private boolean isCovered(Backlog backlog) {
-    synchronized (lock) {
+    synchronized (this) {
       return backlog.isCovered();
     }
   }

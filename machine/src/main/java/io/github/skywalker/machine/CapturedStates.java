@@ -11,17 +11,13 @@ import java.util.function.Consumer;
  * passes the exceptions of digests on. Thread: any.
  */
 final class CapturedStates {
-  private final Consumer<Throwable> onFailure;
+  private static final CompletableFuture<Void> NONE_OPEN = CompletableFuture.completedFuture(null);
 
   /** Guarded by this object. */
   private int open;
 
   /** Completes when {@link #open} falls to 0. Guarded by this object. */
-  private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
-
-  CapturedStates(Consumer<Throwable> onFailure) {
-    this.onFailure = onFailure;
-  }
+  private CompletableFuture<Void> closed = NONE_OPEN;
 
   /** Counts a capture until it is closed. */
   void add(Capture capture) {
@@ -30,7 +26,7 @@ final class CapturedStates {
   }
 
   /** Counts a digest until the returned one is closed. */
-  StateDigest add(StateDigest digest) {
+  StateDigest add(StateDigest digest, Consumer<Throwable> onFailure) {
     add();
     return new StateDigest() {
       @Override
@@ -92,6 +88,7 @@ final class CapturedStates {
         return;
       }
       all = closed;
+      closed = NONE_OPEN;
     }
     all.complete(null); // Outside the lock, because it can close machines.
   }

@@ -29,7 +29,7 @@ public final class Captures {
   private final MachineRunner runner;
   private final ApplyQueue queue;
   private final Executor loop;
-  private final CapturedStates captured = new CapturedStates(this::callFailed);
+  private final CapturedStates captured = new CapturedStates();
 
   Captures(MachineRunner runner, ApplyQueue queue, Executor loop) {
     this.runner = runner;
@@ -93,7 +93,7 @@ public final class Captures {
       digests.values().forEach(StateDigest::close);
       digests.clear();
     }
-    digests.replaceAll((machine, digest) -> captured.add(digest));
+    digests.replaceAll((machine, digest) -> captured.add(digest, this::callFailed));
     return digests;
   }
 

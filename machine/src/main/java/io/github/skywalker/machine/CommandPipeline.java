@@ -28,7 +28,10 @@ final class CommandPipeline {
   private final StateMachines machines;
   private final MachineFeed feed;
   private final WakeUps wakeUps;
-  private final RequestTable requests;
+  private final StoredResults results;
+
+  /** Null until the group has a request with an id. */
+  private @Nullable RequestTable requests;
 
   private final SessionTable sessions;
 
@@ -53,7 +56,7 @@ final class CommandPipeline {
     this.group = group;
     this.machines = new StateMachines(group, all, feedState, clock, stopped);
     this.feed = machines.feed();
-    this.requests = new RequestTable(results);
+    this.results = results;
     this.sessions = new SessionTable(results);
     this.versions = new ExecutedVersions(group, all);
     this.wakeUps = new WakeUps(machines);
@@ -66,6 +69,20 @@ final class CommandPipeline {
   /** Thread: any. */
   StateMachines machines() {
     return machines;
+  }
+
+  /** Returns a pipeline for further machines of the group. Thread: one that may block. */
+  CommandPipeline successor(List<StateMachine> next) {
+    return new CommandPipeline(
+        group, next, results, feed.state, machines.calls().clock, machines.stopped);
+  }
+
+  /** Returns the table of the request ids, which the first call creates. */
+  RequestTable requests() {
+    if (requests == null) {
+      requests = new RequestTable(results);
+    }
+    return requests;
   }
 
   int sessions() {
@@ -108,7 +125,9 @@ final class CommandPipeline {
     long time = Timestamp.millis(timestamp);
     if (Timestamp.era(timestamp) != era) {
       era = Timestamp.era(timestamp);
-      requests.timeWasReset(time);
+      if (requests != null) {
+        requests.timeWasReset(time);
+      }
     }
     Instant now = Instant.ofEpochMilli(time);
     feed.begin(instance, versions, value.marks());
@@ -138,7 +157,7 @@ final class CommandPipeline {
               large,
               machines,
               versions,
-              requests);
+              this);
       outputs =
           executeInSessions(
               instance, time, messages == null ? commands : messages.due, pass, large);
@@ -147,12 +166,14 @@ final class CommandPipeline {
       }
     }
 
-    requests.kept.reached(instance);
+    if (requests != null) {
+      requests.kept.reached(instance);
+    }
     versions.set(next); // A higher version applies from the next instance on. Rule U1.
     if (!machines.areStopped()) {
       wakeUps.end(instance, woken);
       wakeUps.findNext(instance, time);
-      feed.end(instance, time, versions, machines.used());
+      feed.end(instance, time, versions, machines.isUsed(feed.machineId()));
     }
     return commands.byEntry(outputs, value.entries().size());
   }
@@ -192,7 +213,8 @@ final class CommandPipeline {
 
   /** Writes the outputs that the next start cannot get from an execution of the log. */
   void keepOutputs(CheckedFile file) throws IOException {
-    byte[] encoded = machines.storeOwnState() ? requests.encodeOutputs() : new byte[0];
+    byte[] encoded =
+        requests != null && machines.storeOwnState() ? requests.encodeOutputs() : new byte[0];
     if (encoded.length > 0) {
       file.writeWithoutSync(encoded);
     }
@@ -200,24 +222,29 @@ final class CommandPipeline {
 
   /** See {@link Applier#resumeOutputs}. */
   void resumeOutputs(byte[] kept) throws IOException {
-    requests.kept.load(kept);
+    if (kept.length > 0) {
+      requests().kept.load(kept);
+    }
   }
 
   /** See {@link Applier#releaseResults}. */
   void releaseResults() {
     sessions.clear();
-    requests.kept.dropUpTo(Long.MAX_VALUE);
-    requests.clear();
+    if (requests != null) {
+      requests.kept.dropUpTo(Long.MAX_VALUE);
+      requests.clear();
+    }
   }
 
   /** Captures the state of all machines and tables. */
   Capture capture(long instance) throws IOException {
     try {
       byte[] open = sessions.encode();
+      RequestTable table = requests != null ? requests : new RequestTable(results);
       return Capture.of(
           instance,
           machines.all(),
-          requests.isEmpty() && open.length == 0 ? null : requests.copy(open),
+          table.isEmpty() && open.length == 0 ? null : table.copy(open),
           feed.state.capture(),
           machines.calls()::begin);
     } finally {
@@ -249,8 +276,10 @@ final class CommandPipeline {
     versions.requireSupported(reached);
     versions.set(reached);
     era = Timestamp.era(timestamp);
-    requests.kept.dropUpTo(instance);
-    sessions.restore(requests.restore(checkpoint.requests()));
+    RequestTable table = requests();
+    table.kept.dropUpTo(instance);
+    sessions.restore(table.restore(checkpoint.requests()));
+    requests = table.isUnused() ? null : table;
     feed.restore(instance, checkpoint, versions, trusted);
     if (!machines.restore(instance, checkpoint, trusted)) {
       return false;

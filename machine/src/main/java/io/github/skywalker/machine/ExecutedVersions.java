@@ -13,14 +13,14 @@ import java.util.List;
 final class ExecutedVersions {
 
   private final int group;
-  private final List<Integer> machines;
+  private final List<StateMachine> machines;
   private final MachineVersions supported;
   private MachineVersions reached = MachineVersions.NONE;
 
   /** Begins with version 0 for the machines of this node. */
   ExecutedVersions(int group, List<StateMachine> machines) {
     this.group = group;
-    this.machines = machines.stream().map(StateMachine::machineId).sorted().toList();
+    this.machines = machines;
     this.supported = SupportedVersions.of(machines);
   }
 
@@ -45,7 +45,7 @@ final class ExecutedVersions {
     if (supported.covers(versions)) {
       return;
     }
-    for (int machine : machines) {
+    for (int machine : machines.stream().mapToInt(StateMachine::machineId).sorted().toArray()) {
       if (supported.get(machine) < versions.get(machine)) {
         throw new ExecutionFailedException(
             "machine "

@@ -27,6 +27,10 @@ final class KeptOutputs {
     this.rows = new RequestRows(store.requestPages);
   }
 
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
   /** Encodes the known outputs of a table, and those that the log has not reached yet. */
   byte[] encodeWith(RequestRows ofTable) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

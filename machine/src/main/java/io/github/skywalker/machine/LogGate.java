@@ -10,16 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogGate {
 
-  /**
-   * A task that needs the records up to an instance on disk.
-   *
-   * @param otherwise runs instead if the gate is abandoned before that
-   */
-  record AfterLog(long instance, Runnable task, Runnable otherwise) implements Runnable {
-    @Override
-    public void run() {
-      task.run();
-    }
+  /** A task that needs the records up to an instance on disk. */
+  interface AfterLog extends Runnable {
+    long instance();
+
+    /** Runs instead if the gate is abandoned before that. */
+    void abandon();
   }
 
   private final Executor loop;
@@ -46,8 +42,8 @@ final class LogGate {
 
   /** Returns the code to run for a task now; null if the task must wait for the log. */
   @Nullable Runnable admit(Runnable task) {
-    if (task instanceof AfterLog waiting && waiting.instance > loggedUpTo) {
-      return abandoned ? waiting.otherwise : null;
+    if (task instanceof AfterLog waiting && waiting.instance() > loggedUpTo) {
+      return abandoned ? waiting::abandon : null;
     }
     return task;
   }

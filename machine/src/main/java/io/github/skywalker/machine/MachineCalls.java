@@ -46,7 +46,7 @@ final class MachineCalls {
       };
 
   private final int group;
-  private final Clock clock;
+  final Clock clock;
 
   /** When the present call began; {@link Long#MIN_VALUE} if no machine is being called. */
   private volatile long callSince = Long.MIN_VALUE;

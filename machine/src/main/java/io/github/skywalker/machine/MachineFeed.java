@@ -12,7 +12,6 @@ import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,9 +178,9 @@ public final class MachineFeed {
   /**
    * Ends a value that all machines have executed.
    *
-   * @param used the machines that have ever executed a command
+   * @param isUsed whether the machine has ever executed a command
    */
-  void end(long instance, long millis, ExecutedVersions versions, Set<Integer> used)
+  void end(long instance, long millis, ExecutedVersions versions, boolean isUsed)
       throws ExecutionFailedException {
     if (contains(instance)) {
       reached(versions);
@@ -191,7 +190,7 @@ public final class MachineFeed {
       } catch (IOException failed) {
         throw new ExecutionFailedException("its events cannot be written: " + failed, failed);
       }
-      if (!isActive && versions.of(id) >= options.sinceVersion() && used.contains(id)) {
+      if (!isActive && versions.of(id) >= options.sinceVersion() && isUsed) {
         state.events().beginLate();
       }
       reached(versions);

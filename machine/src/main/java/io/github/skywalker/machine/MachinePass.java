@@ -33,7 +33,7 @@ record MachinePass(
     ValueOutputs large,
     StateMachines machines,
     ExecutedVersions versions,
-    RequestTable requests) {
+    CommandPipeline pipeline) {
 
   /** Executes the commands that are due, and returns the output of each command. */
   @NotInlined
@@ -69,8 +69,8 @@ record MachinePass(
     int[] indexes = new int[entries.size() - first];
     int count = 0;
     // The requests that are executed now, with the index of their entry, and repeated entries.
-    Map<RequestId, Integer> requested = new TreeMap<>();
-    Map<Integer, RequestId> repeated = new TreeMap<>();
+    Map<RequestId, Integer> requested = Map.of();
+    Map<Integer, RequestId> repeated = Map.of();
     for (int i = first; i < isDue.length; i++) {
       Entry entry = entries.get(i);
       if (!isDue[i] || entry.machine() != id) {
@@ -81,10 +81,14 @@ record MachinePass(
       if (skipped.get(i)) {
         outputs[i] = FirstResult.SKIPPED;
       } else if (request != null) {
-        outputs[i] = requests.find(request, time);
+        outputs[i] = pipeline.requests().find(request, time);
       }
       if (outputs[i] != null) {
         continue;
+      }
+      if (request != null && requested.isEmpty()) {
+        requested = new TreeMap<>();
+        repeated = new TreeMap<>();
       }
       if (request != null && requested.putIfAbsent(request, i) != null) {
         repeated.put(i, request);
@@ -97,8 +101,11 @@ record MachinePass(
     if (isNew && count > 0) {
       call(machine, executions, indexes, outputs);
     }
-    requested.forEach((request, i) -> requests.add(request, time, instance, outputs[i], isNew));
-    repeated.forEach((i, request) -> outputs[i] = requests.find(request, time));
+    if (!requested.isEmpty()) {
+      requested.forEach(
+          (request, i) -> pipeline.requests().add(request, time, instance, outputs[i], isNew));
+      repeated.forEach((i, request) -> outputs[i] = pipeline.requests().find(request, time));
+    }
   }
 
   private List<Execution> executions(int id, List<Entry> entries, int[] indexes, int count) {

@@ -35,6 +35,8 @@ final class MachineRunner {
    */
   private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
 
+  private static final @Nullable Object[] NO_OUTPUTS = {};
+
   private final int group;
   private final Executor loop;
   private volatile CommandPipeline pipeline;
@@ -63,9 +65,8 @@ final class MachineRunner {
   /** The callers that wait for the value that is being applied; null if there is none. */
   private volatile @Nullable Callers applying;
 
-  /** The tasks that wait for an instance, the lowest one first. */
-  private final PriorityQueue<AwaitedInstance> awaited =
-      new PriorityQueue<>((a, b) -> Long.compare(a.instance, b.instance));
+  /** The tasks that wait for an instance, the lowest one first; null if there is none. */
+  private @Nullable PriorityQueue<AwaitedInstance> awaited;
 
   /**
    * Creates the runner of the first machines.
@@ -156,7 +157,7 @@ final class MachineRunner {
       Callers callers,
       ValueOutputs large) {
     List<Entry> entries = value.entries();
-    @Nullable Object[] outputs = new @Nullable Object[0];
+    @Nullable Object[] outputs = NO_OUTPUTS;
     applying = callers;
     try {
       outputs = pipeline.execute(instance, time, value, verdicts, skips, large);
@@ -242,16 +243,18 @@ final class MachineRunner {
 
   /** See {@link Applier#whenApplied}. */
   void await(long instance, Runnable then, Runnable otherwise) {
+    if (awaited == null) {
+      awaited = new PriorityQueue<>(1, (a, b) -> Long.compare(a.instance, b.instance));
+    }
     awaited.add(new AwaitedInstance(instance, then, otherwise));
     runAwaited();
   }
 
   private void runAwaited() {
-    while (!stopped && !awaited.isEmpty() && awaited.element().instance <= appliedUpTo) {
-      awaited.remove().then.run();
-    }
-    while (stopped && !awaited.isEmpty()) {
-      awaited.remove().otherwise.run();
+    while (awaited != null && (stopped || awaited.element().instance <= appliedUpTo)) {
+      AwaitedInstance due = awaited.remove();
+      awaited = awaited.isEmpty() ? null : awaited;
+      (stopped ? due.otherwise : due.then).run();
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.RequestRows.Row;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class OpenSessions {
   private final Object group = new Object();
 
   /** All of them were used later than the parked ones. */
-  private Map<Long, Session> recent = inOrderOfUse();
+  private Map<Long, Session> recent = Collections.emptyMap();
 
   /** The key is the turn and the id of a parked session. The values are its time and its owner. */
   private final RequestRows byTurn;
@@ -72,6 +73,7 @@ final class OpenSessions {
   /** Adds a session with a new id, as the most recently used one. */
   Session add(long id, long owner) {
     Session session = new Session(id, owner, store.resultsOf(group, id));
+    recent = recent.isEmpty() ? inOrderOfUse() : recent;
     recent.put(id, session);
     return session;
   }
@@ -94,6 +96,7 @@ final class OpenSessions {
   void end(long id) {
     Session session = requireNonNull(use(id));
     recent.remove(id);
+    recent = recent.isEmpty() ? Collections.emptyMap() : recent;
     session.hasEnded = true;
     session.results.forgetUpTo(Long.MAX_VALUE);
   }

@@ -1,6 +1,6 @@
 package io.github.skywalker.machine;
 
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -33,58 +33,73 @@ public final class OriginTable {
     }
   }
 
-  private final SortedMap<Integer, Row> rows = new TreeMap<>();
+  private static final int ROW_LONGS = 3;
+  private static final long[] NO_ROWS = {};
 
-  /**
-   * The last changed row: a write-back cache, because consecutive entries usually have the same
-   * origin. It overrides the row of that origin in {@link #rows}. The cache is empty if this field
-   * is 0.
-   */
-  private int newestOrigin;
-
-  private int newestBoot;
-  private long newestSequence;
+  /** The node id, the boot count and the sequence number of each origin, ordered by node id. */
+  private long[] rows = NO_ROWS;
 
   /** Returns the row of an origin, or {@link Row#NONE}. */
   public Row row(int node) {
-    storeNewest();
-    return rows.getOrDefault(node, Row.NONE);
+    int at = find(node);
+    return at < 0 ? Row.NONE : rowAt(at);
+  }
+
+  private Row rowAt(int at) {
+    return new Row((int) rows[at + 1], rows[at + 2]);
+  }
+
+  /** Returns the index of a row, or else the complement of the index at which it belongs. */
+  private int find(int node) {
+    int low = 0;
+    for (int high = rows.length / ROW_LONGS; low < high; ) {
+      int middle = (low + high) >>> 1;
+      long found = rows[middle * ROW_LONGS];
+      if (found == node) {
+        return middle * ROW_LONGS;
+      }
+      low = found < node ? middle + 1 : low;
+      high = found < node ? high : middle;
+    }
+    return ~(low * ROW_LONGS);
   }
 
   /** Records an entry as executed if it is the next one of its origin. Returns whether it is. */
   boolean admit(Entry entry) {
-    if (entry.node() == newestOrigin
-        && entry.boot() == newestBoot
-        && entry.sequence() == newestSequence + 1) {
-      newestSequence++;
-      return true;
+    int at = find(entry.node());
+    boolean isNext =
+        at < 0
+            ? Row.NONE.isFollowedBy(entry.boot(), entry.sequence())
+            : rowAt(at).isFollowedBy(entry.boot(), entry.sequence());
+    if (isNext) {
+      put(at, entry.node(), entry.boot(), entry.sequence());
     }
-    if (!row(entry.node()).isFollowedBy(entry.boot(), entry.sequence())) {
-      return false;
+    return isNext;
+  }
+
+  private void put(int found, int node, int boot, long sequence) {
+    int at = found < 0 ? ~found : found;
+    if (found < 0) {
+      rows = Arrays.copyOf(rows, rows.length + ROW_LONGS);
+      System.arraycopy(rows, at, rows, at + ROW_LONGS, rows.length - at - ROW_LONGS);
     }
-    newestOrigin = entry.node();
-    newestBoot = entry.boot();
-    newestSequence = entry.sequence();
-    return true;
+    rows[at] = node;
+    rows[at + 1] = boot;
+    rows[at + 2] = sequence;
   }
 
   /** Replaces all rows by those of a checkpoint. */
   void restore(SortedMap<Integer, Row> others) {
-    newestOrigin = 0;
-    rows.clear();
-    rows.putAll(others);
+    rows = NO_ROWS;
+    others.forEach((node, row) -> put(find(node), node, row.boot, row.sequence));
   }
 
-  private void storeNewest() {
-    if (newestOrigin != 0) {
-      rows.put(newestOrigin, new Row(newestBoot, newestSequence));
-      newestOrigin = 0;
-    }
-  }
-
-  /** Returns a read-only view of all rows, by node id. */
+  /** Returns a copy of all rows, by node id. */
   public SortedMap<Integer, Row> rows() {
-    storeNewest();
-    return Collections.unmodifiableSortedMap(rows);
+    SortedMap<Integer, Row> all = new TreeMap<>();
+    for (int at = 0; at < rows.length; at += ROW_LONGS) {
+      all.put((int) rows[at], rowAt(at));
+    }
+    return all;
   }
 }

@@ -39,9 +39,13 @@ final class RequestRows {
     }
   }
 
+  private static final List<Leaf> NO_LEAVES = List.of();
+
   private final RequestPages pages;
-  private final List<Leaf> leaves = new ArrayList<>(0);
-  private boolean isRegistered;
+
+  /** {@link #NO_LEAVES} until {@link #register} is called. */
+  private List<Leaf> leaves = NO_LEAVES;
+
   private int size;
 
   RequestRows(RequestPages pages) {
@@ -140,9 +144,10 @@ final class RequestRows {
     leaves.add(index, leaf);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void register() {
-    if (!isRegistered) {
-      isRegistered = true;
+    if (leaves == NO_LEAVES) {
+      leaves = new ArrayList<>(1);
       pages.releaseAfter(this, leaves);
     }
   }
@@ -212,9 +217,9 @@ final class RequestRows {
     if (!isEmpty()) {
       synchronized (pages) {
         leaves.forEach(Leaf::retain);
+        copy.register();
         copy.leaves.addAll(leaves);
         copy.size = size;
-        copy.register();
       }
     }
     return copy;

@@ -187,6 +187,11 @@ final class RequestTable {
     return rows.isEmpty() && ahead.isEmpty() && forgottenUpTo == 0;
   }
 
+  /** Whether a new table can take the place of this one. */
+  boolean isUnused() {
+    return isEmpty() && forgottenAheadUpTo == 0 && kept.isEmpty();
+  }
+
   /** Encodes the known outputs for {@link KeptOutputs#load}. */
   byte[] encodeOutputs() throws IOException {
     return kept.encodeWith(rows);

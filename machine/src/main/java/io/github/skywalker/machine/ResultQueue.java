@@ -11,11 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultQueue {
 
-  private static final int MIN_LENGTH = 4;
+  private static final int MIN_LENGTH = 2;
 
-  private long[] sequences = new long[0];
-  private int[] counts = new int[0];
-  private @Nullable SessionResult[] results = new SessionResult[0];
+  private static final long[] NO_SEQUENCES = {};
+  private static final int[] NO_COUNTS = {};
+  private static final @Nullable SessionResult[] NO_RESULTS = {};
+
+  private long[] sequences = NO_SEQUENCES;
+  private int[] counts = NO_COUNTS;
+  private @Nullable SessionResult[] results = NO_RESULTS;
 
   /** The part of the arrays that is used. */
   private int start;

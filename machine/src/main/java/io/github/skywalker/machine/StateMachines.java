@@ -7,15 +7,14 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user's state machines of one group. This class records how far each of them has executed, and
@@ -25,25 +24,38 @@ import java.util.function.BooleanSupplier;
  */
 final class StateMachines {
 
+  /** One machine. */
+  private static final class Slot {
+    final StateMachine machine;
+    final int id;
+
+    /** The last instance that the machine had executed at the start, or has loaded. */
+    long executedUpTo;
+
+    /**
+     * Whether the machine has executed a value. Others are not asked for a time, because a new
+     * machine is installed at different instances on the nodes. Only the log and checkpoints set
+     * this field: a machine that has loaded a checkpoint returns its instance from {@code
+     * executedUpTo} without any execution. Rule T3.
+     */
+    boolean isUsed;
+
+    Slot(StateMachine machine) {
+      this.machine = machine;
+      this.id = machine.machineId();
+    }
+  }
+
   private final int group;
   private final MachineCalls calls;
-  private final BooleanSupplier stopped;
-  private final Map<Integer, StateMachine> machines = new TreeMap<>();
+  final BooleanSupplier stopped;
 
-  /** The last instance that each machine has executed, by machine id. */
-  private final Map<Integer, Long> executedUpTo = new TreeMap<>();
+  /** In the order of the ids. */
+  private final Slot[] slots;
 
   private final List<StateMachine> inOrderOfOptions;
   private final boolean storeOwnState;
   private final MachineFeed feed;
-
-  /**
-   * The machines that have executed a value. Others are not asked for a time, because a new machine
-   * is installed at different instances on the nodes. Only the log and checkpoints fill this set: a
-   * machine that has loaded a checkpoint returns its instance from {@code executedUpTo} without any
-   * execution. Rule T3.
-   */
-  private final Set<Integer> used = new TreeSet<>();
 
   private volatile long heldUpTo;
 
@@ -62,20 +74,38 @@ final class StateMachines {
     this.calls = new MachineCalls(group, clock);
     this.feed = new MachineFeed(feedState, machines, calls);
     this.stopped = stopped;
-    for (StateMachine machine : machines) {
-      WakeUpCheck.report(group, machine);
-      this.machines.put(machine.machineId(), machine);
-      boolean replays = machine.machineId() == feed.machineId(); // Rule O2.
-      this.executedUpTo.put(machine.machineId(), replays ? 0 : machine.executedUpTo());
+    this.slots = machines.stream().map(Slot::new).toArray(Slot[]::new);
+    for (Slot slot : slots) {
+      WakeUpCheck.report(group, slot.machine);
+      boolean replays = slot.id == feed.machineId(); // Rule O2.
+      slot.executedUpTo = replays ? 0 : slot.machine.executedUpTo();
     }
-    this.heldUpTo = Collections.max(executedUpTo.values());
+    Arrays.sort(slots, Comparator.comparingInt(slot -> slot.id));
+    this.heldUpTo = executed().max().orElseThrow();
     this.storeOwnState = machines.stream().anyMatch(StateMachine::storesOwnState);
     this.inOrderOfOptions = machines;
   }
 
+  private @Nullable Slot slotOf(int id) {
+    for (Slot slot : slots) {
+      if (slot.id == id) {
+        return slot;
+      }
+    }
+    return null;
+  }
+
+  private LongStream executed() {
+    return Arrays.stream(slots).mapToLong(slot -> slot.executedUpTo);
+  }
+
+  private List<Integer> ids() {
+    return Arrays.stream(slots).map(slot -> slot.id).toList();
+  }
+
   /** Returns the machines in the order of their ids. */
-  Collection<StateMachine> all() {
-    return machines.values();
+  List<StateMachine> all() {
+    return Arrays.stream(slots).map(slot -> slot.machine).toList();
   }
 
   /** Thread: any. */
@@ -90,27 +120,27 @@ final class StateMachines {
 
   /** Whether a machine had executed an instance at the start, or has loaded it. */
   boolean hasExecuted(int id, long instance) {
-    return instance <= executedUpTo.getOrDefault(id, 0L);
+    Slot slot = slotOf(id);
+    return slot != null && instance <= slot.executedUpTo;
   }
 
-  /** Returns the ids of the machines that have ever executed a command. */
-  Set<Integer> used() {
-    return used;
-  }
-
+  /** Whether a machine has ever executed a command. */
   boolean isUsed(int id) {
-    return used.contains(id);
+    Slot slot = slotOf(id);
+    return slot != null && slot.isUsed;
   }
 
   void noteUsed(int id) {
-    used.add(id);
+    Slot slot = slotOf(id);
+    if (slot != null) {
+      slot.isUsed = true;
+    }
   }
 
   /** Returns the machine of a command, and notes it as used. */
   StateMachine forCommand(int id, long instance) throws ExecutionFailedException {
-    used.add(id);
-    StateMachine machine = machines.get(id);
-    if (machine == null) {
+    Slot slot = slotOf(id);
+    if (slot == null) {
       throw new ExecutionFailedException(
           "an entry at instance "
               + instance
@@ -123,28 +153,29 @@ final class StateMachines {
               + " take a checkpoint of the group on each node, and then start the nodes without it",
           null);
     }
-    return machine;
+    slot.isUsed = true;
+    return slot.machine;
   }
 
   /** See {@link Applier#resumeFeed}. Other machines would need the messages of earlier values. */
   void resumeFeed(boolean isTrusted) throws IOException {
-    long instance = feed.resume(isTrusted && machines.size() == 1);
+    long instance = feed.resume(isTrusted && slots.length == 1);
     if (instance > 0) {
-      executedUpTo.put(feed.machineId(), instance);
+      slots[0].executedUpTo = instance;
       heldUpTo = instance;
     }
   }
 
   /** See {@link Applier#keepForNextStart}. */
   void keepFeed() throws IOException {
-    if (machines.size() == 1) {
+    if (slots.length == 1) {
       feed.keep();
     }
   }
 
   /** Returns whether all machines support checkpoints. */
   boolean hasCheckpoints() {
-    return machines.values().stream().allMatch(machine -> machine.checkpoint().isPresent());
+    return all().stream().allMatch(machine -> machine.checkpoint().isPresent());
   }
 
   /** Returns whether any machine stores its own state. */
@@ -154,21 +185,20 @@ final class StateMachines {
 
   /** Whether these machines can take the place of others. Calls only these. Thread: any. */
   boolean canReplace(StateMachines former) {
-    return machines.keySet().equals(former.machines.keySet());
+    return ids().equals(former.ids());
   }
 
   /** See {@link Applier.MachineSet#leastExecuted}. */
   long leastExecuted() {
-    return Collections.min(executedUpTo.values());
+    return executed().min().orElseThrow();
   }
 
   /** See {@link Applier.MachineSet#hasStored}. */
   boolean hasStored(long instance) {
-    return machines.keySet().stream()
+    return Arrays.stream(slots)
         .allMatch(
-            id ->
-                (id == feed.machineId() ? feed.storedUpTo : executedUpTo.getOrDefault(id, 0L))
-                    >= instance);
+            slot ->
+                (slot.id == feed.machineId() ? feed.storedUpTo : slot.executedUpTo) >= instance);
   }
 
   /** See {@link Applier#heldUpTo}. Thread: any. */
@@ -183,7 +213,7 @@ final class StateMachines {
       return captured;
     }
     try {
-      for (StateMachine machine : machines.values()) {
+      for (StateMachine machine : all()) {
         calls.begin(machine.machineId());
         machine.stateDigest().ifPresent(digest -> captured.put(machine.machineId(), digest));
       }
@@ -198,33 +228,31 @@ final class StateMachines {
 
   /** See {@link CommandPipeline#restore}. */
   boolean restore(long instance, CheckpointSource checkpoint, boolean trusted) throws IOException {
-    List<StateMachine> behind = new ArrayList<>();
-    for (StateMachine machine : machines.values()) {
-      int id = machine.machineId();
-      if (checkpoint.isUsed(id)) {
-        used.add(id);
-      }
-      if (trusted && executedUpTo.getOrDefault(id, 0L) >= instance) {
+    List<Slot> behind = new ArrayList<>();
+    for (Slot slot : slots) {
+      slot.isUsed |= checkpoint.isUsed(slot.id);
+      if (trusted && slot.executedUpTo >= instance) {
         continue;
       }
-      if (checkpoint.contains(id)) {
-        behind.add(machine);
+      if (checkpoint.contains(slot.id)) {
+        behind.add(slot);
       } else {
         // A new machine. It is empty, or has executed only later instances.
-        executedUpTo.merge(id, instance, Math::max);
+        slot.executedUpTo = Math.max(slot.executedUpTo, instance);
       }
     }
     if (behind.isEmpty()) {
       return true;
     }
     checkpoint.begin();
-    for (StateMachine machine : behind) {
+    for (Slot slot : behind) {
       if (stopped.getAsBoolean()) {
         return false;
       }
-      restore(machine, instance, checkpoint);
+      restore(slot.machine, instance, checkpoint);
+      slot.executedUpTo = instance;
     }
-    heldUpTo = Collections.max(executedUpTo.values());
+    heldUpTo = executed().max().orElseThrow();
     checkpoint.end();
     return true;
   }
@@ -242,7 +270,6 @@ final class StateMachines {
     } finally {
       calls.end();
     }
-    executedUpTo.put(id, instance);
   }
 
   /** Returns the calls of the machines, for other threads to watch. Thread: any. */

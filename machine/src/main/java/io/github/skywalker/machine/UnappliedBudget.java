@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
  * The memory for the chosen values that wait for the machines of all groups of a node. A group
@@ -9,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread: any.
  */
 public final class UnappliedBudget {
+  private static final AtomicLongFieldUpdater<Share> BYTES =
+      AtomicLongFieldUpdater.newUpdater(Share.class, "bytes");
+
   private final AtomicLong freeBytes;
 
   /** Creates a budget of which nothing is used. */
@@ -23,16 +27,20 @@ public final class UnappliedBudget {
 
   /** The part of one group. */
   final class Share {
-    private final AtomicLong bytes = new AtomicLong();
+    volatile long bytes;
+
+    long bytes() {
+      return bytes;
+    }
 
     void take(long more) {
-      bytes.addAndGet(more);
+      BYTES.addAndGet(this, more);
       freeBytes.addAndGet(-more);
     }
 
     /** Gives back some bytes, or all if the share has fewer. */
     void giveBack(long most) {
-      long before = bytes.getAndAccumulate(most, (held, less) -> Math.max(0, held - less));
+      long before = BYTES.getAndAccumulate(this, most, (held, less) -> Math.max(0, held - less));
       freeBytes.addAndGet(Math.min(before, most));
     }
   }

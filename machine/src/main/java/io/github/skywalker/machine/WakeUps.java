@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import static java.util.stream.Collectors.toUnmodifiableList;
+
 import io.github.skywalker.api.StateMachine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,12 +29,13 @@ final class WakeUps {
   WakeUps(StateMachines machines) {
     this.machines = machines;
     this.calls = machines.calls();
-    this.timed = machines.all().stream().filter(StateMachine::usesTime).toList();
+    this.timed =
+        machines.all().stream().filter(StateMachine::usesTime).collect(toUnmodifiableList());
   }
 
   /** Calls {@link StateMachine#wakeUp} of each machine that is due, and returns these. */
   List<StateMachine> begin(long instance, Instant now) throws ExecutionFailedException {
-    if (now.toEpochMilli() < wakeUpAt || now.toEpochMilli() == 0) {
+    if (timed.isEmpty() || now.toEpochMilli() < wakeUpAt || now.toEpochMilli() == 0) {
       return List.of();
     }
     List<StateMachine> woken = new ArrayList<>();

@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,65 +32,109 @@ import org.jspecify.annotations.Nullable;
 public final class FeedState {
   private static final int MAX_SHOWN_TARGETS = 100;
 
-  private final @Nullable FeedFiles files;
-  private final EventLog events;
-  private final SentTable sent;
-  private final ReceivedTable received;
-  private final SpillStore messageStore;
-  private final PendingEffects effects;
-  private final SortedMap<String, ConsumerPosition> consumers = new ConcurrentSkipListMap<>();
+  /** The parts of a node that a state uses. By default, it counts towards no limit. */
+  public interface Host {
+    /** Creates the storage of the events; null keeps them in memory. Called at most once. */
+    @Nullable FeedFiles newFiles();
 
-  /** The consumers that the catalog knows. A new group may not have heard of them. Rule O10. */
-  private final Supplier<List<String>> expected;
+    /** Gets the size of each message that enters the backlog. */
+    default void onSent(long bytes) {}
 
-  /** The positions that hold events back. They are looked up only when events are old. */
-  private final Iterable<EventPosition> holders = this::heldPositions;
+    /** Holds the events of a value until all machines have executed it. */
+    default SpillStore results() {
+      return SpillStore.onHeap();
+    }
+
+    /** Holds the commands of the backlog, and the outputs of received messages. */
+    default SpillStore messages() {
+      return SpillStore.onHeap();
+    }
+
+    /**
+     * Returns the consumers that the catalog knows. They hold all events until they have a
+     * position, because a new group may not have heard of them. Rule O10.
+     */
+    default List<String> expectedConsumers() {
+      return List.of();
+    }
+  }
+
+  /** The content of a state. Most groups never have any. */
+  private static final class Tables {
+    final @Nullable FeedFiles files;
+    final EventLog events;
+    final SentTable sent;
+    final ReceivedTable received;
+    final PendingEffects effects;
+    final SortedMap<String, ConsumerPosition> consumers = new ConcurrentSkipListMap<>();
+
+    Tables(Host host) {
+      this.files = host.newFiles();
+      this.events = new EventLog(files);
+      this.sent = new SentTable(host::onSent, host.messages());
+      this.received = new ReceivedTable(host.messages());
+      this.effects = new PendingEffects(sent, host.results());
+    }
+  }
+
+  /** Never changed. */
+  private static final Tables EMPTY = new Tables(() -> null);
+
+  private final Host host;
+
+  /** {@link #EMPTY} until {@link #own} is called. */
+  private volatile Tables tables = EMPTY;
 
   private volatile Runnable onEvents = () -> {};
   private volatile Runnable onMessages = () -> {};
 
   /** Creates an empty state that counts towards no limit of a node. */
   public FeedState(@Nullable FeedFiles files) {
-    this(files, size -> {}, SpillStore.onHeap(), SpillStore.onHeap(), List::of);
+    this(() -> files);
   }
 
-  /**
-   * Creates an empty state.
-   *
-   * @param files null to keep all events in memory
-   * @param onSent gets the size of each message that enters the backlog
-   * @param results holds the events of a value until all machines have executed it
-   * @param messages holds the commands of the backlog, and the outputs of received messages
-   * @param expected returns the consumers that hold all events until they have a position
-   */
-  public FeedState(
-      @Nullable FeedFiles files,
-      LongConsumer onSent,
-      SpillStore results,
-      SpillStore messages,
-      Supplier<List<String>> expected) {
-    this.expected = expected;
-    this.sent = new SentTable(onSent, messages);
-    this.received = new ReceivedTable(messages);
-    this.messageStore = messages;
-    this.effects = new PendingEffects(sent, results);
-    this.files = files;
-    this.events = new EventLog(files);
+  private FeedState(Host host) {
+    this.host = host;
+  }
+
+  /** Creates an empty state. */
+  public static FeedState on(Host host) {
+    return new FeedState(host);
+  }
+
+  /** Returns tables that may be changed. */
+  private Tables own() {
+    if (tables == EMPTY) {
+      synchronized (this) {
+        tables = tables == EMPTY ? new Tables(host) : tables;
+      }
+    }
+    return tables;
   }
 
   /** The kept events. */
   public EventLog events() {
-    return events;
+    return own().events;
+  }
+
+  /** Returns the size of the kept events. */
+  public long eventBytes() {
+    return tables.events.bytes();
+  }
+
+  /** See {@link SentTable#unanswered}. */
+  public SortedMap<String, Integer> unanswered() {
+    return tables.sent.unanswered();
   }
 
   /** The messages to other groups. */
   public SentTable sent() {
-    return sent;
+    return own().sent;
   }
 
   /** The messages of other groups. */
   public ReceivedTable received() {
-    return received;
+    return own().received;
   }
 
   /** Sets the task that runs on the apply loop when there may be new events. */
@@ -107,87 +149,98 @@ public final class FeedState {
 
   /** Begins a value with its marks, and returns the receiver of its events and messages. */
   public Effects begin(FullTargets full) {
-    effects.begin(full);
-    return effects;
+    own().effects.begin(full);
+    return own().effects;
   }
 
   /** Publishes the events and messages of a value that all machines have executed. */
   public void end(long instance, long millis, FeedOptions options) throws IOException {
-    boolean hasEvents = effects.hasEvents();
-    boolean hasMessages = effects.hasMessages();
-    events.trim(options, millis, holders); // First, so that a large value stays complete.
-    effects.moveTo(events, instance, millis, options);
+    Tables own = own();
+    boolean hasEvents = own.effects.hasEvents();
+    boolean hasMessages = own.effects.hasMessages();
+    // First, so that a large value stays complete.
+    own.events.trim(options, millis, this::heldPositions);
+    own.effects.moveTo(own.events, instance, millis, options);
     if (hasEvents) {
       onEvents.run();
     }
     if (hasMessages) {
       onMessages.run();
     }
-    events.write();
+    own.events.write();
   }
 
   /** Frees the events and messages of a value that has failed. */
   public void abandon() {
-    effects.clear();
+    if (tables != EMPTY) {
+      tables.effects.clear();
+    }
   }
 
   /**
    * Frees the commands and outputs of messages, after the last call of the machines. Thread: any.
    */
   public void close() {
-    sent.releaseCommands();
-    received.releaseOutputs();
+    if (tables != EMPTY) {
+      tables.sent.releaseCommands();
+      tables.received.releaseOutputs();
+    }
   }
 
   /* Events that give way. Rule C17. */
 
   /** Returns the size of the events that {@link #trimTo} can free on the disk. */
   public long unheldBytes() {
-    return events.unheldBytes(holders);
+    return tables.events.unheldBytes(this::heldPositions);
   }
 
   /** Deletes the oldest events that no consumer needs, until only this size remains. */
   public void trimTo(long bytes) {
-    events.giveUp(Long.MAX_VALUE, bytes, holders);
+    if (tables != EMPTY) {
+      tables.events.giveUp(Long.MAX_VALUE, bytes, this::heldPositions);
+    }
   }
 
   /** Deletes the events up to a number that no consumer needs, in whole segments. */
   public void trimUpTo(long number) {
-    events.giveUp(number, 0, holders);
+    if (tables != EMPTY) {
+      tables.events.giveUp(number, 0, this::heldPositions);
+    }
   }
 
   /* Consumers. */
 
   /** Returns the position of a consumer; null if it does not exist. */
   public @Nullable EventPosition consumer(String name) {
-    ConsumerPosition stored = consumers.get(name);
+    ConsumerPosition stored = tables.consumers.get(name);
     return stored == null ? null : stored.getPosition();
   }
 
   /** Returns the history in which a consumer has got its position; 0 if it is unknown. Rule O12. */
   public long historyOf(String name) {
-    return consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance()).getHistory();
+    return tables.consumers.getOrDefault(name, ConsumerPosition.getDefaultInstance()).getHistory();
   }
 
+  /** The positions that hold events back. They are looked up only when events are old. */
   private Iterator<EventPosition> heldPositions() {
     return positions().values().iterator();
   }
 
   private SortedMap<String, EventPosition> positions() {
     SortedMap<String, EventPosition> all = new TreeMap<>();
-    expected.get().forEach(name -> all.put(name, EventPosition.getDefaultInstance()));
-    consumers.forEach((name, stored) -> all.put(name, stored.getPosition()));
+    host.expectedConsumers().forEach(name -> all.put(name, EventPosition.getDefaultInstance()));
+    tables.consumers.forEach((name, stored) -> all.put(name, stored.getPosition()));
     return all;
   }
 
   /** Adds a consumer before the first event, if it is new and there is room. Rule O10. */
   public void register(ConsumerPosition consumer) {
-    ConsumerPosition before = consumers.get(consumer.getName());
+    ConsumerPosition before = own().consumers.get(consumer.getName());
     if (before == null) {
       commit(consumer.toBuilder().setPosition(EventPosition.getDefaultInstance()).build());
     } else if (before.getHistory() == 0) {
-      consumers.put(
-          consumer.getName(), before.toBuilder().setHistory(consumer.getHistory()).build());
+      ConsumerPosition known = before.toBuilder().setHistory(consumer.getHistory()).build();
+      own().consumers.put(consumer.getName(), known);
     }
   }
 
@@ -196,20 +249,22 @@ public final class FeedState {
    * back. Ignores a position beyond the end.
    */
   public void commit(ConsumerPosition next) {
-    ConsumerPosition before = consumers.get(next.getName());
+    ConsumerPosition before = own().consumers.get(next.getName());
     long number = next.getPosition().getNumber();
-    if (number <= events.newest().getNumber()
+    if (number <= own().events.newest().getNumber()
         && (before == null
-            ? consumers.size() < GroupFeed.MAX_CONSUMERS
+            ? own().consumers.size() < GroupFeed.MAX_CONSUMERS
             : before.getPosition().getNumber() <= number
                 || (before.getHistory() != 0 && before.getHistory() != next.getHistory()))) {
-      consumers.put(next.getName(), next);
+      own().consumers.put(next.getName(), next);
     }
   }
 
   /** Removes a consumer. */
   public void remove(String consumer) {
-    consumers.remove(consumer);
+    if (tables != EMPTY) {
+      tables.consumers.remove(consumer);
+    }
   }
 
   /* The whole state. */
@@ -218,12 +273,16 @@ public final class FeedState {
   public FeedStatus status() {
     SortedMap<String, FeedPosition> positions = new TreeMap<>();
     positions().forEach((name, position) -> positions.put(name, read(position)));
-    SortedMap<String, Integer> unanswered = sent.unanswered();
+    SortedMap<String, Integer> unanswered = unanswered();
     while (unanswered.size() > MAX_SHOWN_TARGETS) {
       unanswered.remove(unanswered.lastKey());
     }
     return new FeedStatus(
-        read(events.oldest()), read(events.newest()), events.bytes(), positions, unanswered);
+        read(tables.events.oldest()),
+        read(tables.events.newest()),
+        tables.events.bytes(),
+        positions,
+        unanswered);
   }
 
   private static FeedPosition read(EventPosition position) {
@@ -236,31 +295,36 @@ public final class FeedState {
    */
   public HeldMessages messages() {
     HeldMessages image = new HeldMessages();
-    sent.captureInto(image);
-    received.captureInto(image);
+    tables.sent.captureInto(image);
+    tables.received.captureInto(image);
     return image;
   }
 
   /** Captures the state. The snapshot takes the directory of the whole checkpoint. */
   public Checkpoint.Snapshot capture() {
     FeedImage.Builder image = FeedImage.newBuilder();
-    image.addAllConsumers(consumers.values());
-    return events.capture(image, messages());
+    image.addAllConsumers(tables.consumers.values());
+    return tables.events.capture(image, messages());
   }
 
   /** Replaces the state by that of a checkpoint. A state without files omits the old events. */
   public void restore(Disk disk, Path checkpoint) throws IOException {
+    if (!disk.exists(checkpoint.resolve(FeedDirectory.STATE))) {
+      clear();
+      return;
+    }
     try (HeldMessages messages = new HeldMessages()) {
       FeedImage image =
           FeedDirectory.readState(
-              disk, checkpoint, state -> FeedStateReader.read(state, messageStore, messages));
-      events.restore(image, checkpoint);
+              disk, checkpoint, state -> FeedStateReader.read(state, host.messages(), messages));
+      own().events.restore(image, checkpoint);
       restoreTables(image, messages);
     }
   }
 
   /** Writes the state for {@link #resume} in the next process. */
   public void keep(KeptFeed.Point point) throws IOException {
+    FeedFiles files = own().files;
     if (files != null) {
       KeptFeed kept = files.directory().kept();
       kept.begin();
@@ -277,6 +341,7 @@ public final class FeedState {
    * @return its place; null if there is no intact state that fits
    */
   public KeptFeed.@Nullable Point resume(Predicate<KeptFeed.Point> fits) throws IOException {
+    FeedFiles files = own().files;
     if (files == null) {
       return null;
     }
@@ -292,16 +357,18 @@ public final class FeedState {
 
   /** Returns to the state before the first instance. */
   public void clear() {
-    events.clear();
-    restoreTables(FeedImage.getDefaultInstance(), new HeldMessages());
+    if (tables != EMPTY) {
+      tables.events.clear();
+      restoreTables(FeedImage.getDefaultInstance(), new HeldMessages());
+    }
   }
 
   private void restoreTables(FeedImage image, HeldMessages messages) {
-    effects.clear();
-    consumers.clear();
-    image.getConsumersList().forEach(each -> consumers.put(each.getName(), each));
-    sent.restore(messages);
-    received.restore(messages);
+    own().effects.clear();
+    own().consumers.clear();
+    image.getConsumersList().forEach(each -> own().consumers.put(each.getName(), each));
+    own().sent.restore(messages);
+    own().received.restore(messages);
     onEvents.run();
     onMessages.run();
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
-import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +28,18 @@ final class BacklogBudgetTest {
   /** Adds a group that tries to send messages in one value. Returns the size of their commands. */
   private long send(String target, int count, int bytes) throws IOException {
     FeedState group =
-        new FeedState(null, budget::onSent, SpillStore.onHeap(), SpillStore.onHeap(), List::of);
+        FeedState.on(
+            new FeedState.Host() {
+              @Override
+              public FeedFiles newFiles() {
+                return null;
+              }
+
+              @Override
+              public void onSent(long bytes) {
+                budget.onSent(bytes);
+              }
+            });
     groups.add(group);
     Effects effects = group.begin(marked);
     byte[] command = new byte[bytes];

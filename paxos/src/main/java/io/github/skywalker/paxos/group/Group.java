@@ -7,7 +7,6 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
@@ -25,7 +24,6 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
-import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.util.CallbackFuture;
@@ -128,15 +126,7 @@ public final class Group {
             resources.storedResults(),
             services.limits().results(),
             services.limits().unapplied(),
-            new FeedState(
-                kept == null
-                    ? null
-                    : new FeedFiles(
-                        new FeedDirectory(kept), resources.eventBlocks(), this::damaged),
-                services.limits().backlogs()::onSent,
-                services.limits().results(),
-                resources.storage().messages(),
-                () -> services.facts().consumersOf(id)),
+            FeedState.on(new FeedHost(id, services, kept, life)),
             lane,
             context.clock(),
             instance -> {

@@ -170,7 +170,7 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** The number of sent messages without a reply, for all targets that have any. */
   public Map<String, Integer> unansweredMessages() {
-    return parts.applier().feed().sent().unanswered();
+    return parts.applier().feed().unanswered();
   }
 
   public int pendingProposals() {

@@ -183,7 +183,7 @@ public final class NodeGroups {
     return group != null
         && (group.applier().appliedUpTo() < group.view().chosenUpTo()
             || group.applier().isLoading()
-            || !group.applier().feed().sent().unanswered().isEmpty());
+            || !group.applier().feed().unanswered().isEmpty());
   }
 
   /** The backlog of a group that can neither add nor deliver messages fills no target. Rule O9. */

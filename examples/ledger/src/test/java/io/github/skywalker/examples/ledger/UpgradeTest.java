@@ -94,7 +94,7 @@ final class UpgradeTest {
     }
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
-      open(acme, 0, 10_000);
+      open(acme, 1, 10_000);
       upgradeAllButNode3(released, acme, "state");
       assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
       assertThrows(RefusedException.class, () -> transferToNobody(acme));

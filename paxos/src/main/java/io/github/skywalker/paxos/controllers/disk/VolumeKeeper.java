@@ -370,7 +370,7 @@ public final class VolumeKeeper {
             space.owedBytes(),
             hasFiles && !applier.isStopped() ? applier.unappliedBytes() : 0),
         withFreeable ? freeable(space, applier) : GroupUsage.Freeable.UNKNOWN,
-        withFreeable ? applier.feed().events().bytes() : 0,
+        withFreeable ? applier.feed().eventBytes() : 0,
         group.life().view().needsMachines(),
         withOrders && isFull && hasFiles && refusesGrowth(group));
   }
