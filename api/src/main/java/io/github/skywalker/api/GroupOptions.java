@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import io.github.skywalker.util.Sharing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The founding members, state machines, limits and timing of one group on one node.
@@ -22,10 +24,77 @@ public final class GroupOptions {
 
   private static final long DEFAULT_CHECKPOINT_BYTES = 256L << 20;
 
-  private final Builder values;
+  /** The options that do not depend on the group. The groups of one type share one object. */
+  private record Settings(
+      boolean useMaster,
+      boolean forwardToMaster,
+      boolean followersPropose,
+      boolean autoRaiseVersions,
+      boolean balanceMaster,
+      boolean fastFailover,
+      int windowInstances,
+      int maxValueBytes,
+      int maxProposalBytes,
+      int maxPendingProposals,
+      long maxPendingBytes,
+      int maxPendingReads,
+      long maxUnappliedBytes,
+      Duration proposeTimeout,
+      Duration retryPeriod,
+      Duration maxElectionDelay,
+      long checkpointInstances,
+      boolean hasCheckpointInstances,
+      long checkpointBytes,
+      boolean hasCheckpointBytes,
+      int keptCheckpoints,
+      long keptInstances,
+      long digestInstances) {}
+
+  private static final UnaryOperator<Settings> SHARED = Sharing.ofEqual();
+
+  private final int id;
+  private final Optional<Membership> membership;
+  private final List<Member> followed;
+  private final List<StateMachine> machines;
+  private final List<MasterListener> masterListeners;
+  private final List<MembershipListener> membershipListeners;
+  private final List<GroupListener> groupListeners;
+  private final Settings values;
 
   private GroupOptions(Builder builder) {
-    this.values = builder;
+    this.id = builder.id;
+    this.membership = builder.membership;
+    this.followed = builder.followed;
+    this.machines = List.copyOf(builder.machines);
+    this.masterListeners = List.copyOf(builder.masterListeners);
+    this.membershipListeners = List.copyOf(builder.membershipListeners);
+    this.groupListeners = List.copyOf(builder.groupListeners);
+    this.values =
+        SHARED.apply(
+            new Settings(
+                builder.useMaster,
+                builder.forwardToMaster,
+                builder.followersPropose,
+                builder.autoRaiseVersions,
+                builder.balanceMaster,
+                builder.fastFailover,
+                builder.windowInstances,
+                builder.maxValueBytes,
+                builder.maxProposalBytes,
+                builder.maxPendingProposals,
+                builder.maxPendingBytes,
+                builder.maxPendingReads,
+                builder.maxUnappliedBytes,
+                builder.proposeTimeout,
+                builder.retryPeriod,
+                builder.maxElectionDelay,
+                builder.checkpointInstances,
+                builder.hasCheckpointInstances,
+                builder.checkpointBytes,
+                builder.hasCheckpointBytes,
+                builder.keptCheckpoints,
+                builder.keptInstances,
+                builder.digestInstances));
   }
 
   /**
@@ -41,7 +110,7 @@ public final class GroupOptions {
 
   /** The id of the group. */
   public int id() {
-    return values.id;
+    return id;
   }
 
   /**
@@ -52,7 +121,7 @@ public final class GroupOptions {
    * founding members.
    */
   public Optional<Membership> membership() {
-    return values.membership;
+    return membership;
   }
 
   /**
@@ -62,7 +131,7 @@ public final class GroupOptions {
    * <p>Default: none, which means that this node is not a follower.
    */
   public List<Member> followed() {
-    return values.followed;
+    return followed;
   }
 
   /**
@@ -70,7 +139,7 @@ public final class GroupOptions {
    * required.
    */
   public List<StateMachine> machines() {
-    return values.machines;
+    return machines;
   }
 
   /**
@@ -364,7 +433,7 @@ public final class GroupOptions {
    * <p>Default: none.
    */
   public List<MasterListener> masterListeners() {
-    return values.masterListeners;
+    return masterListeners;
   }
 
   /**
@@ -373,7 +442,7 @@ public final class GroupOptions {
    * <p>Default: none.
    */
   public List<MembershipListener> membershipListeners() {
-    return values.membershipListeners;
+    return membershipListeners;
   }
 
   /**
@@ -382,7 +451,7 @@ public final class GroupOptions {
    * <p>Default: none.
    */
   public List<GroupListener> groupListeners() {
-    return values.groupListeners;
+    return groupListeners;
   }
 
   /**
@@ -394,7 +463,7 @@ public final class GroupOptions {
     private final int id;
     private Optional<Membership> membership = Optional.empty();
     private List<Member> followed = List.of();
-    private List<StateMachine> machines = new ArrayList<>();
+    private final List<StateMachine> machines = new ArrayList<>();
     private boolean useMaster = true;
     private boolean forwardToMaster = true;
     private boolean followersPropose;
@@ -418,9 +487,9 @@ public final class GroupOptions {
     private int keptCheckpoints = 2;
     private long keptInstances = 10_000;
     private long digestInstances = 100_000;
-    private List<MasterListener> masterListeners = new ArrayList<>();
-    private List<MembershipListener> membershipListeners = new ArrayList<>();
-    private List<GroupListener> groupListeners = new ArrayList<>();
+    private final List<MasterListener> masterListeners = new ArrayList<>();
+    private final List<MembershipListener> membershipListeners = new ArrayList<>();
+    private final List<GroupListener> groupListeners = new ArrayList<>();
 
     private Builder(int id) {
       this.id = Checks.atLeast("GroupOptions.id", id, 0);
@@ -674,17 +743,7 @@ public final class GroupOptions {
               + maxProposalBytes
               + "; got "
               + maxPendingBytes);
-      Builder copy;
-      try {
-        copy = (Builder) clone();
-      } catch (CloneNotSupportedException impossible) {
-        throw new AssertionError(impossible);
-      }
-      copy.machines = List.copyOf(machines);
-      copy.masterListeners = List.copyOf(masterListeners);
-      copy.membershipListeners = List.copyOf(membershipListeners);
-      copy.groupListeners = List.copyOf(groupListeners);
-      return new GroupOptions(copy);
+      return new GroupOptions(this);
     }
   }
 }

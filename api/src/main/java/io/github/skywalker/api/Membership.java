@@ -1,6 +1,8 @@
 package io.github.skywalker.api;
 
+import io.github.skywalker.util.Sharing;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,10 @@ public record Membership(long version, SortedSet<Member> members) {
 
   /** The largest number of members. The protocol counts votes in the bits of a {@code long}. */
   public static final int MAX_MEMBERS = 63;
+
+  /** Many groups have the same members. */
+  private static final Function<List<Member>, SortedSet<Member>> SETS =
+      Sharing.byKey(members -> Collections.unmodifiableSortedSet(new TreeSet<>(members)));
 
   /**
    * Copies and checks the members.
@@ -41,7 +48,7 @@ public record Membership(long version, SortedSet<Member> members) {
           other == null || other.equals(member),
           () -> "Two members of a membership have the same node id: " + other + " and " + member);
     }
-    members = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(byId.values()));
+    members = SETS.apply(List.copyOf(byId.values()));
   }
 
   /**

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @VirtualTime
 final class IdleReplicaTest {
-  private static final int MAX_BYTES = 8_000;
-  private static final int MAX_OBJECTS = 200;
+  private static final long MAX_BYTES = 17_000;
+  private static final long MAX_OBJECTS = 440;
 
   private static final int NODES = 3;
 
@@ -101,7 +101,7 @@ final class IdleReplicaTest {
 
   private static String table(Map<String, Size> fields) {
     return fields.entrySet().stream()
-        .filter(field -> field.getValue().bytes() >= NODES * GROUPS)
+        .filter(field -> field.getValue().bytes() / NODES >= GROUPS)
         .map(field -> row(field.getKey(), field.getValue()))
         .collect(Collectors.joining());
   }

@@ -1,7 +1,7 @@
 package io.github.skywalker.util;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.Supplier;
 
 /**
@@ -12,11 +12,16 @@ import java.util.function.Supplier;
  */
 public final class Quota {
 
+  private static final AtomicIntegerFieldUpdater<Quota> TAKEN =
+      AtomicIntegerFieldUpdater.newUpdater(Quota.class, "taken");
+  private static final AtomicLongFieldUpdater<Quota> TAKEN_BYTES =
+      AtomicLongFieldUpdater.newUpdater(Quota.class, "takenBytes");
+
   private final Supplier<String> what;
   private final RequestBounds within;
   private final int shard;
-  private final AtomicInteger taken = new AtomicInteger();
-  private final AtomicLong takenBytes = new AtomicLong();
+  private volatile int taken;
+  private volatile long takenBytes;
   private volatile int most;
   private volatile long mostBytes;
 
@@ -62,9 +67,9 @@ public final class Quota {
 
   /** Like the other {@code take}, for a group that may be denied the reserve of all groups. */
   public boolean take(int count, long bytes, boolean mayUseReserve) {
-    int all = taken.addAndGet(count);
+    int all = TAKEN.addAndGet(this, count);
     if (all > most) {
-      taken.addAndGet(-count);
+      TAKEN.addAndGet(this, -count);
       return false;
     }
     long allBytes = addBytes(bytes);
@@ -73,7 +78,7 @@ public final class Quota {
             || (mayUseReserve
                 && within.takeReserve(count, bytes, all - count, allBytes - bytes)))) {
       addBytes(-bytes);
-      taken.addAndGet(-count);
+      TAKEN.addAndGet(this, -count);
       return false;
     }
     return true;
@@ -86,14 +91,14 @@ public final class Quota {
 
   /** Gives back several places with {@code bytes} together. */
   public void giveBack(int count, long bytes) {
-    taken.addAndGet(-count);
+    TAKEN.addAndGet(this, -count);
     addBytes(-bytes);
     within.giveBack(shard, count, bytes);
   }
 
   /** Adds to the used bytes and returns the total. Skips the atomic update for 0, as for reads. */
   private long addBytes(long bytes) {
-    return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
+    return bytes == 0 ? takenBytes : TAKEN_BYTES.addAndGet(this, bytes);
   }
 
   /**
@@ -116,12 +121,12 @@ public final class Quota {
 
   /** Returns the number of requests that wait. */
   public int taken() {
-    return taken.get();
+    return taken;
   }
 
   /** Returns the size of the requests that wait. */
   public long takenBytes() {
-    return takenBytes.get();
+    return takenBytes;
   }
 
   /** Describes the present use and the bounds, for a request that was refused. */

@@ -54,12 +54,9 @@ final class PendingEffectsTest {
     messages = store("messages");
     FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, 1));
     feed =
-        new FeedState(
-            new FeedFiles(events, new BlockCache(), damage -> {}),
-            size -> {},
-            results,
-            messages,
-            List::of);
+        FeedState.on(
+            new SpillingHost(
+                new FeedFiles(events, new BlockCache(), damage -> {}), results, messages));
   }
 
   private SpillStore store(String name) {

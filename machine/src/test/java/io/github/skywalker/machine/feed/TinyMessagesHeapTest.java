@@ -25,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-time")
 final class TinyMessagesHeapTest {
-  private record Spilling(FeedFiles newFiles, SpillStore results, SpillStore messages)
-      implements FeedState.Host {}
-
   private static final int GROUPS = 20;
   private static final int MESSAGES = 100_000;
 
@@ -67,7 +64,7 @@ final class TinyMessagesHeapTest {
       for (int group = 0; group < GROUPS; group++) {
         FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, group));
         FeedFiles files = new FeedFiles(events, new BlockCache(), damage -> {});
-        FeedState feed = FeedState.on(new Spilling(files, store, store));
+        FeedState feed = FeedState.on(new SpillingHost(files, store, store));
         Effects effects = feed.begin(FullTargets.NONE);
         for (int i = 0; i < MESSAGES; i++) {
           effects.send("target" + i % 20, new byte[8]);

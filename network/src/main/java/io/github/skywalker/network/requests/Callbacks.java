@@ -43,7 +43,9 @@ public final class Callbacks {
 
   private final Executor executor;
   private final Clock clock;
-  private final Batcher<List<Runnable>> added;
+
+  /** Null until {@link #add} is called. The proposals on a replica do not call it. */
+  private volatile @Nullable Batcher<List<Runnable>> added;
 
   /** The calls that the executor has taken, and not finished yet. */
   private final Queue<Calls> due = new ThreadSafeQueue<>();
@@ -52,7 +54,6 @@ public final class Callbacks {
   public Callbacks(Executor executor, Clock clock) {
     this.executor = executor;
     this.clock = clock;
-    this.added = new Batcher<>(executor, this::callLists);
   }
 
   /** Returns a future that one of these calls will complete. */
@@ -62,7 +63,14 @@ public final class Callbacks {
 
   /** Makes calls later, in one task with all others that wait. */
   void add(List<Runnable> calls) {
-    added.add(calls);
+    (added != null ? added : createBatcher()).add(calls);
+  }
+
+  private synchronized Batcher<List<Runnable>> createBatcher() {
+    if (added == null) {
+      added = new Batcher<>(executor, this::callLists);
+    }
+    return added;
   }
 
   private void callLists(List<List<Runnable>> lists) {

@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import static java.util.stream.Collectors.toUnmodifiableList;
+
 import io.github.skywalker.util.Clock;
-import java.util.HashMap;
-import java.util.Map;
+import io.github.skywalker.util.SmallLists;
+import java.util.List;
 
 /**
  * The checkpoints of one group that must not be deleted yet: machines are about to load them, or
@@ -15,9 +17,14 @@ public final class CheckpointPins {
   /** The time for which a checkpoint is kept after the last request of another node for it. */
   static final long SENDING_NANOS = 30_000_000_000L;
 
+  private record Sent(long instance, long untilNanos) {}
+
   private final Clock clock;
-  private final Map<Long, Integer> held = new HashMap<>();
-  private final Map<Long, Long> sentUntil = new HashMap<>();
+
+  /** The checkpoints that machines are about to load, once for each load. */
+  private List<Long> held = List.of();
+
+  private List<Sent> sent = List.of();
 
   public CheckpointPins(Clock clock) {
     this.clock = clock;
@@ -25,11 +32,11 @@ public final class CheckpointPins {
 
   /** Keeps a checkpoint until {@link #release} is called as often as this method. */
   synchronized void hold(long instance) {
-    held.merge(instance, 1, Integer::sum);
+    held = SmallLists.with(held, instance);
   }
 
   synchronized void release(long instance) {
-    held.computeIfPresent(instance, (same, count) -> count == 1 ? null : count - 1);
+    held = SmallLists.without(held, instance);
   }
 
   /** Keeps a checkpoint for a limited time, because another node has asked for a piece of it. */
@@ -39,13 +46,14 @@ public final class CheckpointPins {
 
   /** Keeps a checkpoint for a time, in place of the time of earlier requests. */
   synchronized void keep(long instance, long nanos) {
-    sentUntil.put(instance, clock.nanos() + nanos);
+    List<Sent> others = sent.stream().filter(each -> each.instance != instance).toList();
+    sent = SmallLists.with(others, new Sent(instance, clock.nanos() + nanos));
   }
 
   /** Returns whether a checkpoint must be kept now. */
   synchronized boolean mustKeep(long instance) {
     long now = clock.nanos();
-    sentUntil.values().removeIf(until -> until - now <= 0);
-    return held.containsKey(instance) || sentUntil.containsKey(instance);
+    sent = sent.stream().filter(each -> each.untilNanos - now > 0).collect(toUnmodifiableList());
+    return held.contains(instance) || sent.stream().anyMatch(each -> each.instance == instance);
   }
 }

@@ -10,8 +10,6 @@ import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
  * Deletes the part of one group's log that its durable checkpoints cover (Rule C3). Each checkpoint
@@ -25,13 +23,21 @@ public final class LogCleaner {
 
   private static final LabelingLogger logger = new LabelingLogger(LogCleaner.class);
 
+  /** The replica whose log is cleaned. */
+  public interface Listener {
+    /** Returns the instance above which the log stays, even if a checkpoint covers it. */
+    long deletableUpTo();
+
+    /** Called with the last deleted instance. Thread: log loop. */
+    default void cleaned(long upTo) {}
+  }
+
   private final GroupOptions options;
   private final GroupCheckpoints checkpoints;
   private final LogStore log;
   private final LogWriter writer;
   private final long lastAtStart;
-  private final LongSupplier deletableUpTo;
-  private final LongConsumer cleaned;
+  private final Listener replica;
   private final Consumer<IOException> failed;
   private boolean paused;
 
@@ -41,9 +47,6 @@ public final class LogCleaner {
   /**
    * Creates the cleaner of one group.
    *
-   * @param deletableUpTo returns the instance above which the log stays, even if a checkpoint
-   *     covers it
-   * @param cleaned called with the last deleted instance. Thread: log loop.
    * @param failed called if the log cannot be written. Thread: log loop.
    */
   public LogCleaner(
@@ -51,16 +54,14 @@ public final class LogCleaner {
       GroupCheckpoints checkpoints,
       LogStore log,
       LogWriter writer,
-      LongSupplier deletableUpTo,
-      LongConsumer cleaned,
+      Listener replica,
       Consumer<IOException> failed) {
     this.options = options;
     this.checkpoints = checkpoints;
     this.log = log;
     this.writer = writer;
     this.lastAtStart = log.last(options.id());
-    this.deletableUpTo = deletableUpTo;
-    this.cleaned = cleaned;
+    this.replica = replica;
     this.failed = failed;
   }
 
@@ -128,7 +129,7 @@ public final class LogCleaner {
   }
 
   private void clean(long covered) {
-    long upTo = Math.min(covered, deletableUpTo.getAsLong()); // Rule C3.
+    long upTo = Math.min(covered, replica.deletableUpTo()); // Rule C3.
     if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
       return;
     }
@@ -145,7 +146,7 @@ public final class LogCleaner {
         new LogWriter.Completion() {
           @Override
           public void synced() {
-            cleaned.accept(upTo);
+            replica.cleaned(upTo);
           }
 
           @Override

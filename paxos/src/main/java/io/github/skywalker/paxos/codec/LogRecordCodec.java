@@ -65,25 +65,19 @@ public final class LogRecordCodec implements Write.Handler {
    */
   public record Stamp(Ballot promised, long votedUpTo, long madeAfter) {}
 
+  private static final Stamp NO_STAMP = new Stamp(Ballot.ZERO, UNKNOWN, 0);
+
   private final int group;
   private final BuiltInState state;
-
-  /** The founding membership that {@link #founding} contains. */
-  private Membership encoded;
-
-  /** The encoded founding membership, which is the body of each state record. */
-  private byte[] founding;
 
   /** The result of a running {@link #of}. It is not kept, because its values can be large. */
   private List<LogRecord> records = List.of();
 
-  private Stamp stamp = new Stamp(Ballot.ZERO, UNKNOWN, 0);
+  private Stamp stamp = NO_STAMP;
 
   public LogRecordCodec(int group, BuiltInState state) {
     this.group = group;
     this.state = state;
-    this.encoded = state.founding();
-    this.founding = write(encoded);
   }
 
   /**
@@ -99,17 +93,14 @@ public final class LogRecordCodec implements Write.Handler {
       write.to(this);
     }
     records = List.of();
+    stamp = NO_STAMP;
     return encodedWrites;
   }
 
   @Override
   public void promised(Write.Promised write) {
     byte[] head = head(write.dropped(), write.hint(), write.ballot());
-    if (!encoded.equals(state.founding())) { // A joining node has learned the founding membership.
-      encoded = state.founding();
-      founding = write(encoded);
-    }
-    records.add(new LogRecord(group, Kind.STATE, 0, head, founding));
+    records.add(new LogRecord(group, Kind.STATE, 0, head, write(state.founding())));
     if (write.dropped()) {
       records.add(new LogRecord(group, Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
     }

@@ -2,9 +2,11 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.checkpoint.CheckpointLoader;
 import io.github.skywalker.paxos.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.CheckpointSender;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.checkpoint.LogCleaner;
@@ -33,8 +35,10 @@ record CheckpointHooks(
     LifeLoop life,
     ReplicaLog log,
     Applier applier,
+    GroupCheckpoints kept,
+    CheckpointPins inUse,
     Consumer<Event> core)
-    implements LogHint {
+    implements LogHint, LogCleaner.Listener, GroupCheckpointing.Transfers {
 
   /** Returns the event for a damaged file that the state shares with the checkpoints. */
   static LifeEvent faultOf(ImmutableFileScan.Damage damage) {
@@ -42,21 +46,16 @@ record CheckpointHooks(
   }
 
   GroupCheckpointing create(
-      GroupCheckpoints kept,
-      Replica replica,
-      NewMachines newMachines,
-      Consumer<IOException> logFailed) {
+      Replica replica, NewMachines newMachines, Consumer<IOException> logFailed) {
     NodeResources resources = services.resources();
     CheckpointTransport transport = services.peers().checkpoints();
-    CheckpointPins inUse = new CheckpointPins(context.clock());
     LogCleaner cleaner =
         new LogCleaner(
             context.options(),
             kept,
             resources.storage().log(),
             resources.writer(),
-            this::deletableUpTo,
-            this::cleaned,
+            this,
             logFailed);
     CheckpointScheduler scheduler =
         new CheckpointScheduler(
@@ -75,7 +74,15 @@ record CheckpointHooks(
         new CheckpointLoader(
             context, kept, applier, newMachines, inUse, scheduler, transport.progress()),
         cleaner,
-        transport.sender(
+        this);
+  }
+
+  @Override
+  public CheckpointSender newSender() {
+    return services
+        .peers()
+        .checkpoints()
+        .sender(
             kept,
             inUse,
             damage -> life.post(faultOf(damage)),
@@ -84,8 +91,15 @@ record CheckpointHooks(
             context.isWitness(),
             node ->
                 context.options().id() != Catalog.GROUP
-                    && services.peers().grants().isWitness(node)),
-        transport.fetcher(
+                    && services.peers().grants().isWitness(node));
+  }
+
+  @Override
+  public CheckpointFetcher newFetcher() {
+    return services
+        .peers()
+        .checkpoints()
+        .fetcher(
             new FetchingGroup(
                 context.options().id(),
                 status::view,
@@ -94,7 +108,7 @@ record CheckpointHooks(
                 this::hasReplayed,
                 services.peers().grants()),
             kept,
-            context.options().retryPeriod().toNanos()));
+            context.options().retryPeriod().toNanos());
   }
 
   /**
@@ -108,7 +122,8 @@ record CheckpointHooks(
   }
 
   /** Machines that lag read from the log, even if a received checkpoint covers the values. */
-  private long deletableUpTo() {
+  @Override
+  public long deletableUpTo() {
     long applied = life.view().needsMachines() ? status.view().chosenUpTo() : applier.appliedUpTo();
     return context.isWitness()
         ? Math.min(
@@ -120,7 +135,8 @@ record CheckpointHooks(
         : applied;
   }
 
-  private void cleaned(long upTo) {
+  @Override
+  public void cleaned(long upTo) {
     services.probe().cleaned(context.options().id(), upTo);
     context.observer().cleaned(context.options().id(), upTo);
     context.progressed().run();

@@ -8,6 +8,7 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.paxos.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,6 @@ public final class Group {
   private final ReplicaLog groupLog;
   private final Proposals proposals;
   private final GroupReads reads;
-  private final ChangeRequests changes;
   private final Applier applier;
   private final ApplicationWatch watch;
   private final @Nullable GroupCheckpointing checkpointing;
@@ -70,6 +71,9 @@ public final class Group {
   private final ReplicaParts parts;
   private final MasterTransfers transfers;
   private final @Nullable GroupCheckpoints kept;
+
+  /** Null until this node requests a membership change. */
+  private volatile @Nullable ChangeRequests changes;
 
   /**
    * Creates a group that does not take part yet.
@@ -97,8 +101,11 @@ public final class Group {
           context.progressed().run();
           onProgress.accept(this);
         };
+    Supplier<GroupView> view = this::view;
+    Consumer<Event> post = this::post;
+    Consumer<IOException> logFailed = this::logFailed;
     this.newMachines = new NewMachines(context.node(), options);
-    this.versions = createVersions();
+    this.versions = createVersions(view);
     this.groupLog =
         new ReplicaLog(
             id,
@@ -106,7 +113,7 @@ public final class Group {
             store,
             resources.writer(),
             resources.loops().logHandoffOf(id),
-            this::logFailed);
+            logFailed);
     this.life =
         new LifeLoop(
             new Life(LifeInputs.setup(context, services, kept != null), skips, dispute),
@@ -117,7 +124,7 @@ public final class Group {
     this.status = new ReplicaStatus(replica, services.peers().grants(), context.clock(), life);
     this.proposals = createProposals();
     MachineResults results =
-        new MachineResults(options, services, status, life, proposals, this::applier, this::post);
+        new MachineResults(options, services, status, life, proposals, view, this::applier, post);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
@@ -135,8 +142,7 @@ public final class Group {
             },
             results);
     applier.skip(skips);
-    this.survey =
-        new ReplicaSurvey(context, services, this::view, status::coveredUpTo, life, applier);
+    this.survey = new ReplicaSurvey(context, services, view, status::coveredUpTo, life, applier);
     this.reads =
         new GroupReads(
             context,
@@ -149,8 +155,17 @@ public final class Group {
     this.checkpointing =
         kept == null
             ? null
-            : new CheckpointHooks(context, services, status, life, groupLog, applier, this::post)
-                .create(kept, replica, newMachines, this::logFailed);
+            : new CheckpointHooks(
+                    context,
+                    services,
+                    status,
+                    life,
+                    groupLog,
+                    applier,
+                    kept,
+                    new CheckpointPins(context.clock()),
+                    post)
+                .create(replica, newMachines, logFailed);
     this.parts =
         new ReplicaParts(
             context,
@@ -166,22 +181,15 @@ public final class Group {
             checkpointing,
             announce);
     this.copies = new GroupCopies(parts);
-    this.transfers = new MasterTransfers(context, status, copies, this::post);
-    this.changes =
-        new ChangeRequests(
-            context,
-            resources.storage().boot(),
-            this::view,
-            versions::whyTooOld,
-            copies::checkOf,
-            this::step);
+    this.transfers = new MasterTransfers(context, status, copies, post);
     this.watch = new ApplicationWatch(parts, copies, transfers);
     this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, copies, watch);
     replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
     MachineLife machines = resources.machines().of(options);
-    this.shutdown = new GroupShutdown(parts, groupLoop, changes, results, kept, lane, machines);
+    this.shutdown =
+        new GroupShutdown(parts, groupLoop, this::endChanges, results, kept, lane, machines);
     this.rebuild =
         kept == null || checkpointing == null
             ? null
@@ -191,13 +199,13 @@ public final class Group {
         new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, announce);
   }
 
-  private GroupVersions createVersions() {
+  private GroupVersions createVersions(Supplier<GroupView> view) {
     Clock clock = context.clock();
     long openedBy = clock.nanos() + 2 * services.resources().options().lease().toNanos();
     return new GroupVersions(
         context.node(),
         context.options(),
-        this::view,
+        view,
         services.peers().versions(),
         () -> clock.nanos() - openedBy < 0,
         services::facts,
@@ -356,7 +364,23 @@ public final class Group {
   }
 
   public ReconfigurableGroup membershipChanges() {
+    return changes();
+  }
+
+  private synchronized ChangeRequests changes() {
+    if (changes == null) {
+      int boot = services.resources().storage().boot();
+      changes =
+          new ChangeRequests(
+              context, boot, this::view, versions::whyTooOld, copies::checkOf, this::step);
+    }
     return changes;
+  }
+
+  private void endChanges() {
+    if (changes != null) {
+      changes.end();
+    }
   }
 
   /**
@@ -378,7 +402,7 @@ public final class Group {
   /** Requests a membership change once; the callback may be a {@link LibraryCallback}. */
   public void changeMembership(
       long expected, List<MembershipChange> steps, boolean force, ProposeCallback callback) {
-    changes.request(expected, steps, force, callback);
+    changes().request(expected, steps, force, callback);
   }
 
   public GroupLoop groupLoop() {

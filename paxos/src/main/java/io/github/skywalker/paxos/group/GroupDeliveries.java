@@ -51,6 +51,6 @@ final class GroupDeliveries implements Deliveries {
   @Override
   public boolean isAnswerComing(int node, long sentNanos) {
     return flow.isAnswerComing(node, sentNanos)
-        || (checkpointing != null && checkpointing.fetching().isArriving());
+        || (checkpointing != null && checkpointing.isArriving());
   }
 }

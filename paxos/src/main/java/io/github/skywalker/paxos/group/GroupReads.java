@@ -16,6 +16,7 @@ import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.SmallLists;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ public final class GroupReads {
     /** Whether the batch must run on the apply loop, between two executions. */
     final boolean hasFunctions;
 
-    /** Guarded by {@code open} while the batch is in it, and not changed afterwards. */
+    /** Guarded like {@code open} while the batch is in it, and not changed afterwards. */
     final List<PendingRead> reads = new ArrayList<>();
 
     /** Whether the batch waits in the queue of the machines, and so cannot be given up. */
@@ -102,7 +103,7 @@ public final class GroupReads {
       }
       if (!jobs.isEmpty() && ended.compareAndSet(false, true)) {
         answer(reads.stream().filter(read -> !read.isCaptured).toList(), true);
-        jobs.forEach(captured::add);
+        jobs.forEach(captured()::add);
         context.loop().execute(GroupReads.this::sweepLater);
       } else if (!end()) {
         // The group has ended during a function, whose answer or state must still be released.
@@ -127,18 +128,20 @@ public final class GroupReads {
   private final Consumer<Event> step;
   private final Quota places;
   private final SpillStore results;
-  private final Questions questions;
-  private final CapturedReads captured;
+  private final Supplier<Executor> queryLane;
   private final Runnable onSlowRead;
 
   /** When the function began that runs on the apply loop now. */
   private volatile long runsSince = NOT_RUNNING;
 
-  /** The batches that take further reads, at most one of each kind. Guarded by itself. */
-  private final List<Batch> open = new ArrayList<>(0);
+  /** The batches that take further reads, at most one of each kind. Guarded by `this`. */
+  private List<Batch> open = List.of();
+
+  /** Null until a machine captures its state for a query. */
+  private volatile @Nullable CapturedReads captured;
 
   /** The closed batches, oldest first. Some may have ended. Thread: group loop. */
-  private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Batch> waiting = new ArrayDeque<>(0);
 
   /** Whether a search for reads that have timed out is scheduled. Thread: group loop. */
   private boolean sweeping;
@@ -173,8 +176,7 @@ public final class GroupReads {
       Runnable onSlowRead,
       Consumer<Event> step) {
     this.onSlowRead = onSlowRead;
-    this.questions = new Questions(context, applier);
-    this.captured = new CapturedReads(context, results, queryLane, applier::inOrder, this::answer);
+    this.queryLane = queryLane;
     this.results = results;
     this.context = context;
     this.clock = context.clock();
@@ -203,7 +205,7 @@ public final class GroupReads {
       @Nullable Callable<?> function,
       boolean isOfLibrary) {
     if (context.isWitness()) {
-      return CompletableFuture.failedFuture(questions.refusalOfWitness());
+      return CompletableFuture.failedFuture(new Questions(context, applier).refusalOfWitness());
     }
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
     if (!places.take(0)) {
@@ -253,7 +255,7 @@ public final class GroupReads {
    * @throws NodeException if the group has no such machine
    */
   public Supplier<Reading<byte[]>> question(OptionalInt machineId, byte[] question) {
-    return questions.of(machineId, question);
+    return new Questions(context, applier).of(machineId, question);
   }
 
   /** Begins a read whose result may be computed on a thread for queries. */
@@ -281,9 +283,16 @@ public final class GroupReads {
     }
   }
 
+  private synchronized CapturedReads captured() {
+    if (captured == null) {
+      captured = new CapturedReads(context, results, queryLane, applier::inOrder, this::answer);
+    }
+    return captured;
+  }
+
   /** Adds a read to the open batch of its kind. Returns the batch if it is new. */
   private @Nullable Batch join(ReadConsistency consistency, PendingRead read) {
-    synchronized (open) {
+    synchronized (this) {
       for (Batch each : open) {
         if (each.consistency == consistency
             && each.hasFunctions == (read.function != null)
@@ -293,15 +302,15 @@ public final class GroupReads {
         }
       }
       Batch created = new Batch(consistency, read);
-      open.add(created);
+      open = SmallLists.with(open, created);
       return created;
     }
   }
 
   /** Closes a batch, and asks for its read index. Thread: group loop. */
   private void close(Batch batch) {
-    synchronized (open) {
-      open.remove(batch);
+    synchronized (this) {
+      open = SmallLists.without(open, batch);
     }
     while (!waiting.isEmpty() && waiting.element().ended.get()) {
       waiting.remove();
@@ -348,12 +357,14 @@ public final class GroupReads {
       }
     }
     boolean hasCaptured =
-        captured.timeOut(
-            () ->
-                failure(
-                    Status.TIMEOUT,
-                    "its answer from a captured state has taken longer than"
-                        + " GroupOptions.proposeTimeout, or has waited behind other such queries"));
+        captured != null
+            && captured.timeOut(
+                () ->
+                    failure(
+                        Status.TIMEOUT,
+                        "its answer from a captured state has taken longer than"
+                            + " GroupOptions.proposeTimeout, or has waited behind other such"
+                            + " queries"));
     if (hasCaptured || waiting.stream().anyMatch(batch -> !batch.ended.get())) {
       sweepLater();
     }
@@ -406,7 +417,9 @@ public final class GroupReads {
   }
 
   private void failWaiting(Supplier<NodeException> why) {
-    captured.failAll(why);
+    if (captured != null) {
+      captured.failAll(why);
+    }
     for (Batch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
       fail(batch, why);
     }
@@ -461,7 +474,7 @@ public final class GroupReads {
 
   /** Whether a query from a captured state still runs after its deadline. */
   boolean hasOverdueQuery() {
-    return captured.isOverdue();
+    return captured != null && captured.isOverdue();
   }
 
   /** Returns the number of reads that count towards the bound. */

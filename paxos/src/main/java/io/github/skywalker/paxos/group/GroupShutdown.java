@@ -27,7 +27,7 @@ public final class GroupShutdown {
 
   private final ReplicaParts parts;
   private final GroupLoop groupLoop;
-  private final ChangeRequests changes;
+  private final Runnable endChanges;
   private final Applier applier;
   private final @Nullable GroupCheckpointing checkpointing;
   private final RunLoop loop;
@@ -49,14 +49,14 @@ public final class GroupShutdown {
   GroupShutdown(
       ReplicaParts parts,
       GroupLoop groupLoop,
-      ChangeRequests changes,
+      Runnable endChanges,
       MachineResults results,
       @Nullable GroupCheckpoints files,
       Lanes.Lane lane,
       MachineLife life) {
     this.parts = parts;
     this.groupLoop = groupLoop;
-    this.changes = changes;
+    this.endChanges = endChanges;
     this.applier = parts.applier();
     this.checkpointing = parts.checkpointing();
     this.loop = parts.context().loop();
@@ -317,7 +317,7 @@ public final class GroupShutdown {
   private void endRequests(String why) {
     results.noteStop();
     applier.abandon();
-    changes.end();
+    endChanges.run();
     parts.survey().end();
     parts.reads().end(Status.STOPPED, why);
   }

@@ -62,7 +62,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private final MachineVersions supported;
 
   /** The first version of the feed, by the id of its machine. */
-  private final Map<Integer, Integer> feedVersions = new TreeMap<>();
+  private final Map<Integer, Integer> feedVersions;
 
   private final Supplier<GroupView> group;
   private final PeerVersions peers;
@@ -89,11 +89,11 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     this.self = self;
     this.options = options;
     this.supported = SupportedVersions.of(options.machines());
+    Map<Integer, Integer> since = new TreeMap<>();
     for (StateMachine machine : options.machines()) {
-      machine
-          .feedOptions()
-          .ifPresent(feed -> feedVersions.put(machine.machineId(), feed.sinceVersion()));
+      machine.feedOptions().ifPresent(feed -> since.put(machine.machineId(), feed.sinceVersion()));
     }
+    this.feedVersions = since.isEmpty() ? Map.of() : since;
     this.group = group;
     this.peers = peers;
     this.isJustOpened = isJustOpened;

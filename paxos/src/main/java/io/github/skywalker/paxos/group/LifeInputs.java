@@ -55,6 +55,6 @@ final class LifeInputs {
         Longs.max(applier.appliedUpTo(), applier.heldUpTo(), newest, deleted),
         newest,
         view.leads(),
-        checkpointing != null && checkpointing.fetching().isArriving());
+        checkpointing != null && checkpointing.isArriving());
   }
 }

@@ -4,7 +4,6 @@ import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RepairCause;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,7 @@ final class MachineResults implements ApplyListener {
   private final ReplicaStatus status;
   private final Shortages shortages;
   private final boolean isEphemeral;
-  private final Predicate<Membership> canFetchState;
+  private final NodeServices services;
   private final Supplier<Applier> applier;
   private final Consumer<Event> core;
   private final LifeLoop life;
@@ -62,7 +60,10 @@ final class MachineResults implements ApplyListener {
   private volatile boolean nodeLeaves;
 
   /** The answers to the entries of the value that is being applied. */
-  private List<Proposals.Answer> answers = new ArrayList<>();
+  private List<Proposals.Answer> answers = List.of();
+
+  /** The number of answers to the last value that had any. */
+  private int expected = 1;
 
   /** The detail of these answers. */
   private String fullDisks = "";
@@ -73,6 +74,7 @@ final class MachineResults implements ApplyListener {
       ReplicaStatus status,
       LifeLoop life,
       Proposals proposals,
+      Supplier<GroupView> view,
       Supplier<Applier> applier,
       Consumer<Event> core) {
     this.options = options;
@@ -80,15 +82,14 @@ final class MachineResults implements ApplyListener {
         services.resources().options().managed().filter(ManagedOptions::ephemeral).isPresent();
     this.status = status;
     this.shortages = services.peers().shortages();
-    this.canFetchState = services::canFetchState;
+    this.services = services;
     this.applier = applier;
     this.core = core;
     this.life = life;
     this.proposals = proposals;
     this.probe = services.probe();
     this.observer = services.resources().observer();
-    this.stateCapture =
-        new StateCapture(options, services.peers().comparison(), status::view, life);
+    this.stateCapture = new StateCapture(options, services.peers().comparison(), view, life);
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -111,7 +112,11 @@ final class MachineResults implements ApplyListener {
     if (output instanceof HeldBytes held) {
       held.retain(); // Until the callback.
     }
-    answers.add(new Proposals.Answer(caller, result(verdict, instance, output)));
+    Proposals.Answer answer = new Proposals.Answer(caller, result(verdict, instance, output));
+    if (answers.isEmpty()) {
+      answers = new ArrayList<>(expected);
+    }
+    answers.add(answer);
   }
 
   private ProposeResult result(Verdict verdict, long instance, @Nullable Object output) {
@@ -192,7 +197,8 @@ final class MachineResults implements ApplyListener {
     if (!answers.isEmpty()) {
       // With a backlog, the present task applies more values after this call.
       proposals.answerAll(answers, !applier.get().hasBacklog());
-      answers = new ArrayList<>(answers.size());
+      expected = answers.size();
+      answers = List.of();
     }
   }
 
@@ -201,7 +207,7 @@ final class MachineResults implements ApplyListener {
     noteFailure(instance, fault);
     if (DamagedStateException.isCauseOf(fault)
         && applier.get().hasCheckpoints()
-        && canFetchState.test(status.view().membership())) {
+        && services.canFetchState(status.view().membership())) {
       life.stepAtOnce(
           new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
       if (life.view().state() == GroupReport.State.REBUILDING) {

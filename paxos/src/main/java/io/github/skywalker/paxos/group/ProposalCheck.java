@@ -11,7 +11,9 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RoomLine;
 import io.github.skywalker.util.RoomWaiters;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -178,6 +180,11 @@ public final class ProposalCheck {
         && (waiting == 0
             || (waitLimit.isShort(waiting)
                 && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2));
+  }
+
+  /** See {@link Quota#line}. */
+  RoomLine line() {
+    return pending.line();
   }
 
   /** Creates the queue of the callers that wait for {@link #hasRoom}. */
@@ -374,7 +381,13 @@ public final class ProposalCheck {
   }
 
   private static boolean hasMachine(GroupOptions options, int id) {
-    return options.machines().stream().anyMatch(machine -> machine.machineId() == id);
+    List<StateMachine> machines = options.machines();
+    for (int i = 0; i < machines.size(); i++) { // Each proposal asks, so no stream is created.
+      if (machines.get(i).machineId() == id) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /* The refusals. */

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.TaskLoop;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +32,13 @@ final class ProposalWakeup {
   /** The loop is woken, and will take all proposals that wait. */
   private static final int WOKEN = 2;
 
+  private static final AtomicIntegerFieldUpdater<ProposalWakeup> STATE =
+      AtomicIntegerFieldUpdater.newUpdater(ProposalWakeup.class, "state");
+
   private final TaskLoop loop;
   private final Clock clock;
   private final Runnable task;
-  private final AtomicInteger state = new AtomicInteger();
+  private volatile int state;
 
   /**
    * The thread that is running callbacks now, or null. Not volatile: a thread only compares it with
@@ -66,14 +69,14 @@ final class ProposalWakeup {
   void proposed(long now) {
     if (caller == Thread.currentThread()) {
       proposedByCallback(now);
-    } else if (state.get() != WOKEN && state.getAndSet(WOKEN) != WOKEN) {
+    } else if (state != WOKEN && STATE.getAndSet(this, WOKEN) != WOKEN) {
       loop.execute(task);
     }
   }
 
   private void proposedByCallback(long now) {
     hasProposed = true;
-    if (state.get() == NONE && state.compareAndSet(NONE, OWED)) {
+    if (state == NONE && STATE.compareAndSet(this, NONE, OWED)) {
       owedSince = now;
     } else if (now - owedSince >= MAX_WAIT_NANOS) {
       wakeIfOwed();
@@ -82,7 +85,7 @@ final class ProposalWakeup {
 
   /** Wakes the loop if proposals of callbacks wait. */
   void wakeIfOwed() {
-    if (state.get() == OWED && state.compareAndSet(OWED, WOKEN)) {
+    if (state == OWED && STATE.compareAndSet(this, OWED, WOKEN)) {
       loop.execute(task);
     }
   }
@@ -95,7 +98,7 @@ final class ProposalWakeup {
    */
   void beforeCallback(boolean more) {
     caller = more ? Thread.currentThread() : null;
-    if (!hasProposed && state.get() == OWED && clock.nanos() - owedSince >= MAX_WAIT_NANOS) {
+    if (!hasProposed && state == OWED && clock.nanos() - owedSince >= MAX_WAIT_NANOS) {
       wakeIfOwed();
     }
     hasProposed = false;
@@ -103,6 +106,6 @@ final class ProposalWakeup {
 
   /** Called by the loop before it takes the queued proposals. */
   void taking() {
-    state.set(NONE);
+    state = NONE;
   }
 }

@@ -76,8 +76,10 @@ public final class Proposals {
   private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
-  private final RoomWaiters waiters;
   private final EndedSessions endedSessions = new EndedSessions();
+
+  /** Null until a caller waits for room. */
+  private volatile @Nullable RoomWaiters waiters;
 
   /** Whether the group loop has ended, so that nothing takes proposals from the queue. */
   private volatile boolean ended;
@@ -105,7 +107,6 @@ public final class Proposals {
     this.callbacks = new Callbacks(callbacks, clock);
     this.results = results;
     this.wakeup = wakeup;
-    this.waiters = check.newWaiters(callbacks);
   }
 
   /** See {@link io.github.skywalker.api.Node#hasRoom}. */
@@ -116,16 +117,32 @@ public final class Proposals {
   /** Offers the room of proposals that have timed out, which no callback does. */
   void viewChanged(GroupView before, GroupView now) {
     if (check.hasManyUnexecuted(before) && !check.hasManyUnexecuted(now)) {
-      waiters.offerSoon();
+      offerRoom();
     }
   }
 
   /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom() {
     CompletableFuture<Void> room = callbacks.newFuture();
-    waiters.add(room);
-    waiters.offerSoon();
+    waiters().add(room);
+    offerRoom();
     return room;
+  }
+
+  private synchronized RoomWaiters waiters() {
+    if (waiters == null) {
+      waiters = check.newWaiters(executor);
+    }
+    return waiters;
+  }
+
+  /** Call it after places were freed. */
+  private void offerRoom() {
+    if (waiters == null) {
+      check.line().advance();
+    } else {
+      waiters.offerSoon();
+    }
   }
 
   /**
@@ -383,7 +400,7 @@ public final class Proposals {
   @NotInlined
   List<Event.Proposal> drain() {
     wakeup.taking();
-    List<Event.Proposal> proposals = new ArrayList<>();
+    List<Event.Proposal> proposals = new ArrayList<>(1);
     for (Event.Proposal next = queue.poll(); next != null; next = queue.poll()) {
       proposals.add(next);
     }
@@ -408,7 +425,7 @@ public final class Proposals {
       callAt(answers, i, interrupts);
     }
     interrupts.restore();
-    waiters.offerSoon();
+    offerRoom();
   }
 
   /** Calls the callback of an accepted proposal, after the callbacks of all earlier answers. */
@@ -464,7 +481,7 @@ public final class Proposals {
       }
     }
     interrupts.restore();
-    waiters.offerSoon();
+    offerRoom();
     return others;
   }
 
@@ -474,7 +491,7 @@ public final class Proposals {
     Interrupts interrupts = new Interrupts();
     callbacks.callNow(answers.size(), index -> callAt(answers, index, interrupts));
     wakeup.wakeIfOwed();
-    waiters.offerSoon();
+    offerRoom();
     interrupts.restore();
   }
 

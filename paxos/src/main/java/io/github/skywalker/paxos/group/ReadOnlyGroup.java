@@ -239,7 +239,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   public boolean isLoadingCheckpoint() {
     GroupCheckpointing checkpointing = parts.checkpointing();
     return parts.applier().isLoading()
-        || (checkpointing != null && checkpointing.fetching().progress() != null);
+        || (checkpointing != null && checkpointing.fetchProgress() != null);
   }
 
   public GroupReport report() {
@@ -262,7 +262,7 @@ public final class ReadOnlyGroup implements GroupMembers {
         new TreeMap<>(now.peers()),
         newestCheckpoint(),
         Math.max(0, now.chosenUpTo() - deletedUpTo()),
-        Optional.ofNullable(checkpointing == null ? null : checkpointing.fetching().progress()),
+        Optional.ofNullable(checkpointing == null ? null : checkpointing.fetchProgress()),
         Optional.ofNullable(now.haltReason()).map(labels::in),
         watch.blocked(),
         Version.CURRENT,

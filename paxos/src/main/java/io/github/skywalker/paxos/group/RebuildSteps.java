@@ -53,7 +53,6 @@ final class RebuildSteps {
   private final CheckpointLoader loader;
 
   /** The loop for calls of machines that may block. */
-  private final Executor opening;
 
   /** The options with the newest machines and listeners. Thread: any. */
   private volatile GroupOptions options;
@@ -79,7 +78,6 @@ final class RebuildSteps {
     this.kept = kept;
     this.checkpoints = checkpointing.checkpoints();
     this.loader = checkpointing.loading();
-    this.opening = task -> services.resources().loops().ofOpening(group).execute(task);
   }
 
   /* The disk. */
@@ -190,7 +188,7 @@ final class RebuildSteps {
     return shutdown.replaceMachines(
         () -> {
           task.run(
-              opening,
+              this::onOpeningLoop,
               () -> {
                 GroupOptions next = create.call();
                 MachineLife machines = services.resources().machines().of(next);
@@ -207,7 +205,7 @@ final class RebuildSteps {
     Task task = new Task(effect.ticket());
     Skips skips = applier.skips();
     task.withMachines(
-        opening,
+        this::onOpeningLoop,
         () -> {
           MachineSet machines = applier.prepare(options.machines());
           task.run(context.checkpointLoop(), () -> findCheckpoint(task, effect, machines, skips));
@@ -372,5 +370,9 @@ final class RebuildSteps {
                 done.complete(null);
               });
     }
+  }
+
+  private void onOpeningLoop(Runnable task) {
+    services.resources().loops().ofOpening(group).execute(task);
   }
 }

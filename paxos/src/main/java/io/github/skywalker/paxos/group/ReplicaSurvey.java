@@ -54,7 +54,9 @@ public final class ReplicaSurvey {
   private final LongSupplier coveredUpTo;
   private final LifeLoop life;
   private final Applier applier;
-  private final Inquiries<MachinesTold> inquiries;
+
+  /** Null until the first survey. Thread: group loop. */
+  private @Nullable Inquiries<MachinesTold> inquiries;
 
   /** Whether a node with an earlier version is being asked for the last decision. */
   private boolean asksForDecision;
@@ -73,8 +75,6 @@ public final class ReplicaSurvey {
     this.coveredUpTo = coveredUpTo;
     this.life = life;
     this.applier = applier;
-    this.inquiries =
-        new Inquiries<>(context.loop(), context.clock(), services.resources().storage().boot());
   }
 
   /* Questions. */
@@ -120,6 +120,10 @@ public final class ReplicaSurvey {
       boolean plansSkip,
       Consumer<SortedMap<Integer, MachinesTold>> then) {
     long pause = Math.min(context.options().retryPeriod().toNanos(), PATIENCE_NANOS);
+    if (inquiries == null) {
+      inquiries =
+          new Inquiries<>(context.loop(), context.clock(), services.resources().storage().boot());
+    }
     inquiries.ask(
         nodes,
         (node, id) ->
@@ -221,7 +225,9 @@ public final class ReplicaSurvey {
 
   /** Ends all rounds with the answers so far, because the group ends. */
   void end() {
-    inquiries.stopAll();
+    if (inquiries != null) {
+      inquiries.stopAll();
+    }
   }
 
   /* Messages. */
@@ -256,7 +262,9 @@ public final class ReplicaSurvey {
         () -> {
           learning.run();
           learn(answer.getDispute());
-          inquiries.received(node, answer.getId(), answer);
+          if (inquiries != null) {
+            inquiries.received(node, answer.getId(), answer);
+          }
         });
   }
 

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.life;
 
-import java.util.ArrayList;
+import io.github.skywalker.util.SmallLists;
 import java.util.List;
 
 /** Collects the effects of a step, and issues their tickets. */
@@ -9,11 +9,11 @@ final class Output {
   /** The ticket of an effect whose answer is not awaited. */
   static final long NO_TICKET = 0;
 
-  private List<LifeEffect> effects = new ArrayList<>(0);
+  private List<LifeEffect> effects = List.of();
   private long lastTicket = NO_TICKET;
 
   void add(LifeEffect effect) {
-    effects.add(effect);
+    effects = SmallLists.with(effects, effect);
   }
 
   long newTicket() {
@@ -23,7 +23,7 @@ final class Output {
   /** Returns the effects since the last call. */
   List<LifeEffect> take() {
     List<LifeEffect> taken = effects;
-    effects = new ArrayList<>(0);
+    effects = List.of();
     return taken;
   }
 }

@@ -198,6 +198,9 @@ public final class NewMachines {
   private static Set<Integer> without(Collection<Integer> all, Set<Integer> some) {
     Set<Integer> left = new TreeSet<>(all);
     left.removeAll(some);
+    if (left.equals(USUAL)) {
+      return USUAL;
+    }
     return left.isEmpty() ? Collections.emptySet() : Collections.unmodifiableSet(left);
   }
 

@@ -94,6 +94,10 @@ final class ManagementLoop {
   private final Joining joining;
   private final HostedGroups groups;
   private final JoinedCluster cluster;
+  private final MasterListener masterListener =
+      (MasterListener & LibraryCallback) (id, master) -> checkSoon();
+  private final MembershipListener membershipListener =
+      (MembershipListener & LibraryCallback) this::membershipChanged;
 
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
@@ -173,16 +177,14 @@ final class ManagementLoop {
 
   /** Adds the listeners of this layer to the options of a group. Thread: any. */
   void listen(GroupOptions.Builder group) {
-    group
-        .onMaster((MasterListener & LibraryCallback) (id, master) -> checkSoon())
-        .onMembership(
-            (MembershipListener & LibraryCallback)
-                (id, membership) -> {
-                  if (!membership.contains(view.self())) {
-                    routers.left(id);
-                  }
-                  checkSoon();
-                });
+    group.onMaster(masterListener).onMembership(membershipListener);
+  }
+
+  private void membershipChanged(int group, Membership membership) {
+    if (!membership.contains(view.self())) {
+      routers.left(group);
+    }
+    checkSoon();
   }
 
   /** Thread: any. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ public final class Lanes {
   private static final long TURN_NANOS = 2_000_000;
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+  private static final AtomicIntegerFieldUpdater<Lane> SIZE =
+      AtomicIntegerFieldUpdater.newUpdater(Lane.class, "size");
 
   /**
    * When a spare loop takes over.
@@ -98,7 +102,7 @@ public final class Lanes {
     private final Queue<Runnable> tasks = new ThreadSafeQueue<>();
 
     /** The number of tasks, including the one that runs. */
-    private final AtomicInteger size = new AtomicInteger();
+    volatile int size;
 
     private volatile long readySince;
     private volatile CompletableFuture<?> overtaken = DONE;
@@ -111,7 +115,7 @@ public final class Lanes {
     @NotInlined
     public void execute(Runnable task) {
       tasks.add(task);
-      if (size.getAndIncrement() == 0) {
+      if (SIZE.getAndIncrement(this) == 0) {
         active.incrementAndGet();
         enqueue();
         Worker worker = current;
@@ -134,7 +138,7 @@ public final class Lanes {
 
     /** Ends the turn of a task. Returns whether the lane needs another turn. */
     private boolean endTurn() {
-      if (size.decrementAndGet() > 0) {
+      if (SIZE.decrementAndGet(this) > 0) {
         enqueue();
         return true;
       }
@@ -202,8 +206,8 @@ public final class Lanes {
       CompletableFuture<?> overtaken = mine.end.compareAndExchange(null, DONE);
       if (overtaken != null) {
         overtaken.complete(null);
-      } else if (this == home && mine.lane.size.get() > 1) {
-        mine.lane.size.decrementAndGet();
+      } else if (this == home && mine.lane.size > 1) {
+        SIZE.decrementAndGet(mine.lane);
         unfinished = mine;
         loop.execute(this);
       } else if (mine.lane.endTurn()) {

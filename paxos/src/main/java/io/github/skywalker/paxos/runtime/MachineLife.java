@@ -26,19 +26,29 @@ public final class MachineLife {
   private static final Set<CloseableMachine> taken =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
-  private final int group;
-  private final List<CloseableMachine> own = new ArrayList<>();
-  private final List<Integer> takenBefore = new ArrayList<>();
-  private final AtomicBoolean isAnnounced = new AtomicBoolean();
-  private final AtomicBoolean isEnding = new AtomicBoolean();
-  private final AtomicBoolean isClosing = new AtomicBoolean();
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private volatile CompletableFuture<Void> opened = CompletableFuture.completedFuture(null);
-  private volatile Supplier<CompletableFuture<Void>> stopUse =
-      () -> CompletableFuture.completedFuture(null);
+  private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-  MachineLife(int group, List<StateMachine> machines) {
+  private final int group;
+  private final List<CloseableMachine> own;
+
+  /** The ids of the machines that belong to another replica. */
+  private final List<Integer> takenBefore;
+
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final Runnable onClose;
+  private final AtomicBoolean isEnding = new AtomicBoolean();
+  private volatile CompletableFuture<Void> opened = DONE;
+  private volatile Supplier<CompletableFuture<Void>> stopUse = () -> DONE;
+
+  // Guarded by this object.
+  private boolean isAnnounced;
+  private boolean isClosing;
+
+  MachineLife(int group, List<StateMachine> machines, Runnable onClose) {
     this.group = group;
+    this.onClose = onClose;
+    List<CloseableMachine> own = new ArrayList<>();
+    List<Integer> takenBefore = new ArrayList<>();
     for (StateMachine machine : machines) {
       if (machine instanceof CloseableMachine closeable) {
         if (taken.add(closeable)) {
@@ -48,11 +58,13 @@ public final class MachineLife {
         }
       }
     }
+    this.own = List.copyOf(own);
+    this.takenBefore = List.copyOf(takenBefore);
   }
 
   /** Closes the machines of a replica that will not be opened, unless a node has taken them. */
   public static void discard(int group, List<StateMachine> machines) {
-    new MachineLife(group, machines).close();
+    new MachineLife(group, machines, () -> {}).close();
   }
 
   /** Throws if a machine belongs to another replica, or is closed. */
@@ -86,9 +98,10 @@ public final class MachineLife {
 
   /** Calls {@link CloseableMachine#beforeClose}, once and before they are closed. */
   synchronized void announceEnd() {
-    if (isClosing.get() || isAnnounced.getAndSet(true)) {
+    if (isClosing || isAnnounced) {
       return;
     }
+    isAnnounced = true;
     for (CloseableMachine machine : own) {
       try {
         machine.beforeClose();
@@ -117,16 +130,13 @@ public final class MachineLife {
     return isEnding.get();
   }
 
-  CompletableFuture<Void> closed() {
-    return closed;
-  }
-
   /** Closes the machines, the last one first. No thread may use them any more. */
   void close() {
     synchronized (this) { // Waits for an announcement.
-      if (!isClosing.compareAndSet(false, true)) {
+      if (isClosing) {
         return;
       }
+      isClosing = true;
     }
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     for (CloseableMachine machine : Lists.reverse(own)) {
@@ -145,5 +155,6 @@ public final class MachineLife {
       }
     }
     closed.complete(null);
+    onClose.run();
   }
 }

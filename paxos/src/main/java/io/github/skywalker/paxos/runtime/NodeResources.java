@@ -159,7 +159,7 @@ public final class NodeResources {
         nodeId(),
         group,
         loops.ofGroup(group.id()),
-        loops.ofCheckpoints(group.id()),
+        task -> loops.ofCheckpoints(group.id()).execute(task), // An idle group keeps no lane.
         loops.work(),
         loops.callbacksOfGroup(),
         clock(),

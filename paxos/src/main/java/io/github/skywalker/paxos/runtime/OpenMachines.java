@@ -16,13 +16,8 @@ public final class OpenMachines {
 
   /** Returns the life of the machines in some options. The first call takes the machines. */
   public synchronized MachineLife of(GroupOptions options) {
-    MachineLife life = lives.get(options);
-    if (life == null) {
-      life = new MachineLife(options.id(), options.machines());
-      lives.put(options, life);
-      var unused = life.closed().thenRun(() -> forget(options));
-    }
-    return life;
+    return lives.computeIfAbsent(
+        options, first -> new MachineLife(options.id(), options.machines(), () -> forget(options)));
   }
 
   private synchronized void forget(GroupOptions options) {

@@ -104,8 +104,7 @@ final class CheckpointSchedulerTest {
     }
     kept = GroupCheckpoints.open(disk, directory, GROUP);
     LogCleaner cleaner =
-        new LogCleaner(
-            options, kept, new MemoryLogStore(), null, () -> 1, upTo -> {}, failed -> {});
+        new LogCleaner(options, kept, new MemoryLogStore(), null, () -> 1, failed -> {});
     cleaner.pause(); // The log has no writer.
     scheduler =
         new CheckpointScheduler(

@@ -81,7 +81,7 @@ public final class GroupCheckpoints {
     this.disk = disk;
     this.directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
     this.group = group;
-    this.suspect = new SuspectState(this, disk, directory);
+    this.suspect = new SuspectState(this, disk);
     this.markers = new GroupMarkers(disk, directory);
   }
 

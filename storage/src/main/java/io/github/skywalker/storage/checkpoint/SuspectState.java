@@ -21,13 +21,15 @@ public final class SuspectState {
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;
-  private final Path directory;
   private volatile boolean exists;
 
-  SuspectState(GroupCheckpoints checkpoints, Disk disk, Path groupDirectory) {
+  SuspectState(GroupCheckpoints checkpoints, Disk disk) {
     this.checkpoints = checkpoints;
     this.disk = disk;
-    this.directory = groupDirectory.resolve(DIRECTORY);
+  }
+
+  private Path place() {
+    return checkpoints.directory().resolve(DIRECTORY);
   }
 
   void setExists(boolean isThere) {
@@ -48,14 +50,14 @@ public final class SuspectState {
     try {
       delete();
       exists = true;
-      if (linkTree(checkpoints.directoryOf(instance), directory)) {
+      if (linkTree(checkpoints.directoryOf(instance), place())) {
         disk.syncDirectory(checkpoints.directory());
         log.warn(
             "Group {}: the checkpoint of instance {} is kept in {}. Inspect it, and then delete"
                 + " it.",
             checkpoints.group(),
             instance,
-            directory);
+            place());
         return;
       }
       delete();
@@ -63,14 +65,14 @@ public final class SuspectState {
           "Group {}: its state is not kept, because the disk has no hard links.",
           checkpoints.group());
     } catch (IOException failed) {
-      log.warn("Group {}: its state cannot be kept in {}.", checkpoints.group(), directory, failed);
+      log.warn("Group {}: its state cannot be kept in {}.", checkpoints.group(), place(), failed);
     }
   }
 
   /** Links the files into another directory, if there are any. */
   public void linkInto(Path parent) throws IOException {
-    if (disk.kind(directory) == Disk.Kind.DIRECTORY) {
-      var unused = linkTree(directory, parent.resolve(DIRECTORY));
+    if (disk.kind(place()) == Disk.Kind.DIRECTORY) {
+      var unused = linkTree(place(), parent.resolve(DIRECTORY));
     }
   }
 
@@ -91,8 +93,8 @@ public final class SuspectState {
 
   /** Deletes the directory, if it exists. */
   public void delete() throws IOException {
-    if (disk.kind(directory) != Disk.Kind.NOTHING) {
-      DurableFiles.deleteTree(disk, directory);
+    if (disk.kind(place()) != Disk.Kind.NOTHING) {
+      DurableFiles.deleteTree(disk, place());
     }
     exists = false;
   }

@@ -233,7 +233,7 @@ public final class ClusterView {
     Group own = target == self ? local(row.getId()) : null;
     GroupCheckpointing parts = own == null ? null : own.checkpointing();
     if (parts != null) {
-      long fetched = FetchProgress.bytesOf(parts.fetching().progress());
+      long fetched = FetchProgress.bytesOf(parts.fetchProgress());
       return new MovePosition(fetched, parts.loading().isBusy(), learned, chosen);
     }
     boolean isLoading = isUp(target) && peers.isLoading(target, row.getId());
