@@ -40,6 +40,9 @@ public interface Probe extends ChangedGroups.Observer {
   /** Called when the machines of a replica begin again, before the first instance. */
   default void rebuilt(int group) {}
 
+  /** Called when a group is asked to shorten its log for the bound of the node. Rule C20. */
+  default void exceedsLogBound(int group) {}
+
   /** Called when the log of a group was durably cleaned up to an instance. */
   default void cleaned(int group, long upTo) {}
 }

@@ -27,6 +27,7 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,9 @@ public final class SimulatedNode {
      * used.
      */
     int segmentBytes();
+
+    /** The bound of the log while the checkpoints are small; empty for the default. Rule C20. */
+    OptionalLong leastLogBound();
 
     Network network(
         Member self, byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
@@ -167,6 +171,11 @@ public final class SimulatedNode {
       @Override
       public int segmentBytes(NodeOptions options) {
         return under.segmentBytes();
+      }
+
+      @Override
+      public long leastLogBound(NodeOptions options) {
+        return under.leastLogBound().orElse(World.super.leastLogBound(options));
       }
 
       /** Returns a fixed budget that is small enough for simulated nodes to use it up. */

@@ -4,6 +4,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
@@ -36,6 +37,7 @@ final class LogBound {
   private final Clock clock;
   private final Map<Integer, Group> groups;
   private final CheckpointTurns turns;
+  private final Probe probe;
   private final long leastBytes;
   private final long bytesAtStart;
   private final long startedAt;
@@ -50,13 +52,15 @@ final class LogBound {
   private boolean hasBegun;
   private boolean hasWarned;
 
-  LogBound(NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns) {
+  LogBound(
+      NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns, Probe probe) {
     this.options = resources.options();
     this.store = resources.storage().log();
     this.loops = resources.loops();
     this.clock = resources.clock();
     this.groups = groups;
     this.turns = turns;
+    this.probe = probe;
     this.leastBytes = resources.world().leastLogBound(options);
     this.bytesAtStart = store.usedBytes();
     this.startedAt = clock.nanos();
@@ -122,6 +126,7 @@ final class LogBound {
                 .ofGroup(id)
                 .execute(
                     () -> {
+                      probe.exceedsLogBound(id);
                       checkpoints.shortenLog(upTo);
                       checkpoints.afterRunning(end);
                     }));

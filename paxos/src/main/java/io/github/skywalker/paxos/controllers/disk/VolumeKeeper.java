@@ -109,7 +109,7 @@ public final class VolumeKeeper {
     this.fullDisks = services.peers().shortages().disks();
     this.transfers = services.peers().checkpoints().progress();
     this.turns = new CheckpointTurns(clock);
-    this.bound = new LogBound(resources, groups, turns);
+    this.bound = new LogBound(resources, groups, turns, services.probe());
     this.plan = new VolumePlan(options.diskReserveBytes());
     this.share = resources.machineShare();
     this.reviewAt = clock.nanos();

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.simulation.Scheduler;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
@@ -243,6 +244,11 @@ public final class Oracle {
         if (isChecked && observes(group)) {
           group(group).observed(host).renewed();
         }
+      }
+
+      @Override
+      public void exceedsLogBound(int group) {
+        figures.count(Feature.BOUNDED_LOGS.figure());
       }
 
       @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.world;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
@@ -157,7 +158,9 @@ public final class Bounds {
   void heard(SimulatedNode node, Envelope message) {
     boolean isOfRepair =
         message.hasMachinesAsked() || message.hasMachinesTold() || message.hasCheckpointOffer();
-    boolean mayFreeSpace = isOfRepair && swarm.durableMachines && node.lacksSpace(); // Rule Q3.
+    boolean storesState =
+        swarm.durableMachines && message.getGroup() != Catalog.GROUP && !process.host().isWitness();
+    boolean mayFreeSpace = isOfRepair && storesState && node.lacksSpace(); // Rule Q3.
     if (node.unwrittenBytes() > swarm.maxIncoming && !mayFreeSpace) {
       checkLimit(
           node.unwrittenBytes(),

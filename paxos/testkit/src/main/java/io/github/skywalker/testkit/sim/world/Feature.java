@@ -42,6 +42,8 @@ public enum Feature {
   ZONES("zone outages"),
   /** Disks fill up, and machines get the mark of a full disk. */
   FULL_DISKS("executions with the mark of a full disk"),
+  /** The log of a node reaches its bound, so groups delete values before their own distance. */
+  BOUNDED_LOGS("logs shortened for the bound of the node", 3, Nodes.ANY),
   /** A backup is taken during transfers, and replaces the cluster at the end. */
   BACKUPS("backups written"),
   /** The cluster begins in format 3, and an operator finalizes the upgrade. */

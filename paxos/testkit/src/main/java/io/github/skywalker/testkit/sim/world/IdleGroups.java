@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Checks that idle groups are silent. An idle group must neither send messages nor take steps
@@ -58,21 +59,26 @@ public final class IdleGroups {
       case HEARTBEAT, GRANT, CLUSTER_WANTED, CLUSTER_NEWS, UPGRADE, UPGRADE_ANSWER -> false;
       case LINK_PROBE, LINK_ECHO, BULK_MARK, BULK_RECEIPT -> false;
 
-      case REQUESTS ->
-          !message.getRequests().getRequestsList().stream().allMatch(IdleGroups::asksForNodes);
+      case REQUESTS -> !hasOnly(message.getRequests().getRequestsList(), IdleGroups::asksForNodes);
       case REPLIES ->
-          !message.getReplies().getRepliesList().stream()
-              .allMatch(reply -> reply.getKind() == GroupReply.Kind.RUNNING_NODES);
+          !hasOnly(
+              message.getReplies().getRepliesList(),
+              reply -> reply.getKind() == GroupReply.Kind.RUNNING_NODES);
       default -> true;
     };
+  }
+
+  private static <T> boolean hasOnly(List<T> all, Predicate<T> matches) {
+    return !all.isEmpty() && all.stream().allMatch(matches);
   }
 
   /** An idle client keeps asking for the running nodes, and a node may relay that. Rule J6. */
   private static boolean asksForNodes(GroupRequest request) {
     try {
       return request.getKind() == GroupRequest.Kind.RELAYED
-          && RelayedRequests.parseFrom(request.getValue()).getRequestsList().stream()
-              .allMatch(each -> each.getKind() == GroupRequest.Kind.NODES);
+          && hasOnly(
+              RelayedRequests.parseFrom(request.getValue()).getRequestsList(),
+              each -> each.getKind() == GroupRequest.Kind.NODES);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("Relayed requests cannot be parsed", e);
     }

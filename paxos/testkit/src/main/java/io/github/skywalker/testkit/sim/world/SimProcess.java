@@ -18,6 +18,7 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
@@ -278,6 +279,11 @@ public final class SimProcess implements SimulatedNode.Surroundings, Sender {
   @Override
   public int segmentBytes() {
     return host.swarm().segmentBytes;
+  }
+
+  @Override
+  public OptionalLong leastLogBound() {
+    return host.swarm().leastLogBound;
   }
 
   @Override

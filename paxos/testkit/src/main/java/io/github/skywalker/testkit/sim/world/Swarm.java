@@ -6,6 +6,7 @@ import static io.github.skywalker.simulation.Scheduler.SECONDS;
 
 import io.github.skywalker.simulation.Draws;
 import java.util.EnumSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -85,6 +86,10 @@ public final class Swarm {
   public final int maxValueBytes;
   public final int maxPending;
   public final int segmentBytes;
+
+  /** The bound of a node's log; empty for the default, which no run reaches. */
+  public final OptionalLong leastLogBound;
+
   public final int maxUnapplied;
   public final int groupLoops;
   public final boolean forwards;
@@ -219,7 +224,12 @@ public final class Swarm {
     maxValueBytes =
         hasDefaults ? 256 << 10 : 1 << (10 + (chance("small values", 3) ? 0 : below("values", 8)));
     maxPending = chance("few pending", 4) ? 4 + below("pending", 30) : 10_000;
-    segmentBytes = 1 << (14 + below("segments", 7));
+    boolean hasBound = has(Feature.BOUNDED_LOGS);
+    segmentBytes = 1 << (14 + below("segments", hasBound ? 1 : 7));
+    leastLogBound =
+        hasBound
+            ? OptionalLong.of((1L + below("log bound", 3)) * segmentBytes)
+            : OptionalLong.empty();
     maxUnapplied = chance("little unapplied", 3) ? 1 << (8 + below("unapplied", 7)) : 1 << 20;
     groupLoops = 1 + below("loops", 3);
     forwards = !chance("no forwarding", 5);
@@ -285,7 +295,7 @@ public final class Swarm {
     // The rate must be high enough to transfer all proposals of a run during the liveness phase.
     long slow = Math.max(64 << 10, 128L * maxPayloadBytes);
     catchUpBytesPerSecond = chance("slow catch-up", 3) ? slow : 64 << 20;
-    checkpointFillBytes = below("fill", 20_000);
+    checkpointFillBytes = below("fill", hasBound ? 2_000 : 20_000); // The bound grows with them.
   }
 
   private SplittableRandom of(String name) {
