@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -10,13 +11,16 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Frees the space of the deleted records of one database while the disk is full. RocksDB itself
- * compacts only after further writes, and these are refused then.
+ * Frees the space of the deleted and overwritten records of one database while the disk is full.
+ * RocksDB itself compacts only after further writes, and these are refused then.
  *
  * <p>A pass moves all deletions to the last level. It works in slices, so that checkpoints can
  * release the old tables in between. Thread: any.
  */
 final class DeletedSpace {
+  /** The size of the writes without a deletion that are worth a further pass. */
+  private static final long LEAST_WRITTEN_BYTES = 1 << 20;
+
   private final RocksDB db;
   private final SharedVolume volume;
   private final CompactRangeOptions how =
@@ -28,8 +32,13 @@ final class DeletedSpace {
   /** Whether a pass waits for its turn, or is in progress. */
   private volatile boolean isDue;
 
-  /** Whether a further pass is necessary. The files of an earlier process may have deletions. */
+  /**
+   * Whether records were deleted since the last pass began, or may be in the files at the start.
+   */
   private volatile boolean hasDeletions = true;
+
+  /** The size of the writes since the last pass began. Each may have overwritten a value. */
+  private final AtomicLong writtenBytes = new AtomicLong();
 
   /** The first key of the next slice; null between two passes. */
   private volatile byte @Nullable [] next;
@@ -39,12 +48,16 @@ final class DeletedSpace {
     this.volume = volume;
   }
 
-  void onDeletion() {
-    hasDeletions = true;
+  void onWritten(Changes changes) {
+    writtenBytes.addAndGet(changes.bytes());
+    if (changes.hasDeletions()) {
+      hasDeletions = true;
+    }
   }
 
   boolean isDue() {
-    if (hasDeletions && volume.isDeletedSpaceWanted()) {
+    if ((hasDeletions || writtenBytes.get() >= LEAST_WRITTEN_BYTES)
+        && volume.isDeletedSpaceWanted()) {
       isDue = true;
     }
     return isDue;
@@ -55,6 +68,7 @@ final class DeletedSpace {
     byte[] from = next;
     if (from == null) {
       hasDeletions = false;
+      writtenBytes.set(0);
       from = new byte[] {0};
       next = from;
     }

@@ -170,9 +170,9 @@ public final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Frees the space of deleted records in the background, for all deletions that are committed up
-   * to a minute from now, in all databases of the engine on this volume. Call it for an execution
-   * with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}.
+   * Frees the space of deleted and overwritten records in the background, for all changes that are
+   * committed up to a minute from now, in all databases of the engine on this volume. Call it for
+   * an execution with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}.
    */
   public void freeDeletedSpace() {
     volume.wantDeletedSpace();

@@ -72,9 +72,7 @@ final class RocksWriter {
       changes.addTo(batch);
       batch.put(RocksFiles.APPLIED, Longs.toByteArray(instance));
       repeat(() -> db.write(WRITES, batch), OnFullDisk.WAIT);
-      if (changes.hasDeletions()) {
-        space.deleted.onDeletion();
-      }
+      space.deleted.onWritten(changes);
       guard.call(() -> delay.onWritten(changes.bytes(), begunAt));
       volume.onWritten(changes.bytes());
       budget.onWritten(changes.bytes());

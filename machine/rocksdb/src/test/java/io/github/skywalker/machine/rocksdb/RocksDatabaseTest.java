@@ -92,6 +92,25 @@ class RocksDatabaseTest {
         .until(() -> tables(0).stream().allMatch(table -> table.toFile().length() < 1 << 20));
   }
 
+  /** No further write starts a compaction, because a full disk refuses them. */
+  @Test
+  void eachFullDiskFreesTheSpaceOfOverwrittenValues() throws IOException {
+    RocksDatabase database = open(0);
+    for (int instance = 2; instance <= 4; instance += 2) {
+      database.put(bytes("large"), noise(1 << 20));
+      database.commit(instance - 1);
+      database.flush();
+      database.put(bytes("large"), noise(1));
+      database.commit(instance);
+
+      database.freeDeletedSpace();
+
+      Await.slowly(30, "the compaction")
+          .until(() -> tables(0).stream().allMatch(table -> table.toFile().length() < 1 << 20));
+      Await.slowly(30, "the end of the pass").until(() -> tables(0).size() == 1);
+    }
+  }
+
   @Test
   void onlyCommittedChangesAreKeptAndTheInstanceIsNoRecord() throws IOException {
     try (RocksDatabase database = open(0)) {
