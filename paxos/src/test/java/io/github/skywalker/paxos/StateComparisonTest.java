@@ -14,9 +14,11 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +98,52 @@ final class StateComparisonTest {
       CompletableFuture<ProposeResult> result = TestBed.future();
       cluster.node(1).propose(0, TestCluster.bytes("value " + i), SECOND, result::complete);
       assertEquals(Status.OK, result.get(30, TimeUnit.SECONDS).status());
+    }
+  }
+
+  /** Digests with another round cause a survey, whose answers may cause writes. Rule Q3. */
+  @Test
+  void digestsAreDroppedWhileTooManyBytesWaitForTheLog() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters()) {
+      cluster.nodeOptions = node -> node.maxIncomingBytes(1 << 20);
+      for (int node = 1; node <= 3; node++) {
+        start(cluster, node, new SecondMachine());
+      }
+      cluster.awaitFinalized();
+      HookedWorld slow = cluster.world(cluster.master() == 3 ? 2 : 3);
+      cluster.world(1).alters =
+          message ->
+              message.hasStateDigests()
+                  ? message.toBuilder()
+                      .setStateDigests(message.getStateDigests().toBuilder().setRound(1))
+                      .build()
+                  : message;
+      AtomicInteger questions = new AtomicInteger();
+      slow.alters =
+          message -> {
+            questions.addAndGet(message.hasMachinesAsked() ? 1 : 0);
+            return message;
+          };
+      propose(cluster, 10);
+      Wait.seconds(5).until(() -> questions.get() > 0);
+      SlowLoops loops = new SlowLoops();
+      loops.take(slow, "-log");
+      try {
+        for (int i = 0; i < 8; i++) {
+          CompletableFuture<ProposeResult> result = TestBed.future();
+          cluster.node(1).propose(0, new byte[200 << 10], SECOND, result::complete);
+          assertEquals(Status.OK, result.join().status());
+        }
+        VirtualBed.pass(Duration.ofSeconds(5));
+        questions.set(0);
+
+        propose(cluster, 20);
+        VirtualBed.pass(Duration.ofSeconds(1));
+
+        assertEquals(0, questions.get());
+      } finally {
+        loops.giveBack(slow);
+      }
     }
   }
 

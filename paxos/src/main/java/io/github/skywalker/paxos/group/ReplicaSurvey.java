@@ -108,10 +108,15 @@ public final class ReplicaSurvey {
     ask(this::runningReplicas, true, then);
   }
 
-  /** Makes a survey if another replica has carried out other decisions. Thread: any. */
-  public void compareRound(int round) {
+  /**
+   * Makes a survey if another replica has carried out other decisions. Thread: any.
+   *
+   * @param mailbox runs a task on the group loop, or drops it; the next digests then cause the
+   *     survey
+   */
+  public void compareRound(int round, Executor mailbox) {
     if (!context.isWitness() && round != life.view().dispute().decision().round()) {
-      context.loop().execute(() -> ask(answers -> {}));
+      mailbox.execute(() -> ask(answers -> {}));
     }
   }
 

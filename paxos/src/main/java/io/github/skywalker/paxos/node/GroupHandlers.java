@@ -248,8 +248,17 @@ final class GroupHandlers {
     peers.directory.received(group.readOnly(), node, message);
   }
 
+  /** Digests can begin a survey or a dispute, and so cause writes. Rule Q3. */
   private void toComparison(Group group, int node, Envelope message) {
-    group.survey().compareRound(message.getStateDigests().getRound());
+    if (dropsForLog(node)) {
+      return;
+    }
+    Mailbox mailbox = resources.loops().mailboxOf(group.id());
+    group
+        .survey()
+        .compareRound(
+            message.getStateDigests().getRound(),
+            task -> mailbox.offer(node, Mailbox.cost(message), task));
     peers.comparison.received(
         group.id(), node, message.getStateDigests(), group.view().membership().members());
   }
