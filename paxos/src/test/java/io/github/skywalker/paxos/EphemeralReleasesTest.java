@@ -9,9 +9,11 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -247,6 +249,23 @@ final class EphemeralReleasesTest {
     lab.cluster.catalog(0).resumeMoves().join();
 
     awaitReady(node);
+  }
+
+  @Test
+  void aNewNodeThatIsCutOffTakesNoGroupForLost() throws IOException {
+    lab.cluster.catalog(0).pauseMoves().join();
+    HookedWorld world = new HookedWorld();
+    lab.cluster.worlds.put(3, world);
+    Node node = start(3);
+    assertStaysUnready(node, "resume-moves");
+
+    world.loses = message -> true;
+    world.drops = message -> true;
+    VirtualBed.pass(Duration.ofSeconds(10));
+    world.loses = message -> false;
+    world.drops = message -> false;
+
+    assertStaysUnready(node, "resume-moves");
   }
 
   @Test

@@ -17,6 +17,8 @@ import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,9 @@ final class Arrival {
 
   /** The groups that lacked a member at the last pass. Each check looks only at the first ones. */
   private final Deque<Integer> lacking = new ArrayDeque<>();
+
+  /** Since when each broken group has looked broken while this node has heard the catalog. */
+  private Map<Integer, Long> brokenSince = new TreeMap<>();
 
   private volatile Phase phase = Phase.CATCHING_UP;
   private volatile String reason = "this node is new, and reads the catalog";
@@ -107,6 +112,11 @@ final class Arrival {
   }
 
   private void await(long now) {
+    CatalogGroup ofCatalog = view.catalog().group(Catalog.GROUP);
+    if (ofCatalog == null || !view.hasMajority(ofCatalog)) { // This node may be cut off.
+      waitingSince = now;
+      brokenSince.clear();
+    }
     boolean hasMachines = isEphemeral && !view.isWitness(view.self());
     String ofTrials = hasMachines ? trials.check(hasSettled(now), now) : null;
     String obstacle = ofTrials != null ? ofTrials : findAwaitedGroup(now);
@@ -122,15 +132,28 @@ final class Arrival {
   }
 
   private @Nullable String findAwaitedGroup(long now) {
-    while (!lacking.isEmpty() && !isAwaited(view.catalog().group(lacking.element()), now)) {
+    while (!lacking.isEmpty() && !isAwaited(view.catalog().group(lacking.element()))) {
       lacking.remove();
     }
+    Map<Integer, Long> before = brokenSince;
+    brokenSince = new TreeMap<>();
     if (lacking.isEmpty()) {
-      view.catalog().groups().stream()
-          .filter(row -> isAwaited(row, now))
-          .forEach(row -> lacking.add(row.getId()));
+      for (CatalogGroup row : view.catalog().groups()) {
+        if (isAwaited(row)) {
+          lacking.add(row.getId());
+        } else if (isIncomplete(row)) {
+          brokenSince.put(row.getId(), before.getOrDefault(row.getId(), now));
+        }
+      }
     }
-    return lacking.isEmpty() ? null : describe(lacking.element());
+    if (!lacking.isEmpty()) {
+      return describe(lacking.element());
+    }
+    return brokenSince.entrySet().stream()
+        .filter(each -> now - each.getValue() < settlingNanos)
+        .findFirst()
+        .map(each -> describe(each.getKey()))
+        .orElse(null);
   }
 
   private String describe(int group) {
@@ -168,15 +191,14 @@ final class Arrival {
     return isEphemeral && (view.catalog().isPaused() || isDisputed(row));
   }
 
-  private boolean isAwaited(@Nullable CatalogGroup row, long now) {
-    if (row == null) {
-      return false;
-    }
-    boolean isIncomplete =
-        row.getMembersList().contains(view.self())
-            ? hasMissedItsEntry(row) || isAboutToShrink(row)
-            : lacksMember(row) || cannotTakeOver(row);
-    return isIncomplete && (!hasSettled(now) || !isBroken(row));
+  private boolean isAwaited(@Nullable CatalogGroup row) {
+    return row != null && isIncomplete(row) && !isBroken(row);
+  }
+
+  private boolean isIncomplete(CatalogGroup row) {
+    return row.getMembersList().contains(view.self())
+        ? hasMissedItsEntry(row) || isAboutToShrink(row)
+        : lacksMember(row) || cannotTakeOver(row);
   }
 
   /** A new member votes only when it has executed the change that adds it. */
