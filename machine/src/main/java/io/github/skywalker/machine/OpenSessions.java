@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.RequestRows.Row;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,8 +45,10 @@ final class OpenSessions {
   /** Identifies the group in the store, which must not keep this object from being collected. */
   private final Object group = new Object();
 
-  /** All of them were used later than the parked ones. */
-  private Map<Long, Session> recent = Collections.emptyMap();
+  /**
+   * All of them were used later than the parked ones. A map with fewer than two may be immutable.
+   */
+  private Map<Long, Session> recent = Map.of();
 
   /** The key is the turn and the id of a parked session. The values are its time and its owner. */
   private final RequestRows byTurn;
@@ -73,8 +74,12 @@ final class OpenSessions {
   /** Adds a session with a new id, as the most recently used one. */
   Session add(long id, long owner) {
     Session session = new Session(id, owner, store.resultsOf(group, id));
-    recent = recent.isEmpty() ? inOrderOfUse() : recent;
-    recent.put(id, session);
+    if (recent.isEmpty()) {
+      recent = Map.of(id, session);
+    } else {
+      recent = recent.size() == 1 ? inOrderOfUse(recent) : recent;
+      recent.put(id, session);
+    }
     return session;
   }
 
@@ -95,8 +100,11 @@ final class OpenSessions {
   /** Removes a session that exists, and frees its results. */
   void end(long id) {
     Session session = requireNonNull(use(id));
-    recent.remove(id);
-    recent = recent.isEmpty() ? Collections.emptyMap() : recent;
+    if (recent.size() == 1) {
+      recent = Map.of();
+    } else {
+      recent.remove(id);
+    }
     session.hasEnded = true;
     session.results.forgetUpTo(Long.MAX_VALUE);
   }
@@ -119,14 +127,14 @@ final class OpenSessions {
       session.results.park();
     }
     if (hasGrown) { // A map never shrinks.
-      Map<Long, Session> kept = recent;
-      recent = inOrderOfUse();
-      recent.putAll(kept);
+      recent = inOrderOfUse(recent);
     }
   }
 
-  private static Map<Long, Session> inOrderOfUse() {
-    return new LinkedHashMap<>(4, 0.75f, true);
+  private static Map<Long, Session> inOrderOfUse(Map<Long, Session> first) {
+    Map<Long, Session> all = new LinkedHashMap<>(4, 0.75f, true);
+    all.putAll(first);
+    return all;
   }
 
   /** Returns the least recently used session. There must be one. */

@@ -68,15 +68,14 @@ public final class StoredResults {
   /** Returns the results of a session that is new, or that is no longer parked. */
   synchronized OfSession resultsOf(Object group, long id) {
     OfSession results = parkedResultsOf(group, id);
-    parked.remove(results.key);
+    parked.remove(results.key());
     return results;
   }
 
   /** Returns the results of a session that stays parked. */
   synchronized OfSession parkedResultsOf(Object group, long id) {
-    SessionKey key = new SessionKey(group, id);
-    OfSession results = parked.get(key);
-    return results != null ? results : new OfSession(key);
+    OfSession results = parked.get(new SessionKey(group, id));
+    return results != null ? results : new OfSession(group, id);
   }
 
   /** The results of one session, by sequence number. Any of them may disappear at any time. */
@@ -84,17 +83,23 @@ public final class StoredResults {
     private final ResultQueue ofLarge = new ResultQueue();
     private final ResultQueue ofSmall = new ResultQueue();
 
-    private final SessionKey key;
+    private final Object group;
+    private final long id;
 
-    private OfSession(SessionKey key) {
-      this.key = key;
+    private OfSession(Object group, long id) {
+      this.group = group;
+      this.id = id;
+    }
+
+    private SessionKey key() {
+      return new SessionKey(group, id);
     }
 
     /** Lets {@link #resultsOf} find the results, when their session no longer refers to them. */
     void park() {
       synchronized (StoredResults.this) {
         if (!isEmpty()) {
-          parked.put(key, this);
+          parked.put(key(), this);
         }
       }
     }
@@ -106,7 +111,7 @@ public final class StoredResults {
     /** Called when newer results have displaced some of these. */
     private void displaced() {
       if (isEmpty()) {
-        parked.remove(key);
+        parked.remove(key());
       }
     }
 

@@ -18,6 +18,7 @@ import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Sharing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,8 @@ public final class PeerDirectory {
    * @param others the ids of the nodes that were heard of, or host the group, and do not vote
    */
   private record Known(List<Member> members, Set<Integer> others) {}
+
+  private static final UnaryOperator<Known> SHARED = Sharing.ofEqual();
 
   /** The nodes of all groups. */
   private static final class KnownNodes implements Tally.Sums<Known> {
@@ -165,7 +169,7 @@ public final class PeerDirectory {
     Set<Integer> others = new HashSet<>(group.heardOf());
     others.add(self.nodeId());
     others.removeIf(newest(group)::contains);
-    return new Known(List.copyOf(members), Set.copyOf(others));
+    return SHARED.apply(new Known(List.copyOf(members), Set.copyOf(others)));
   }
 
   /** Tells the network which nodes are members now. */

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class GroupShutdown {
   private static final LabelingLogger log = new LabelingLogger(GroupShutdown.class);
 
+  private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
   private final ReplicaParts parts;
   private final GroupLoop groupLoop;
   private final Runnable endChanges;
@@ -41,7 +43,7 @@ public final class GroupShutdown {
   private volatile boolean opensAgain;
 
   /** Completes when the last replacement of the machines has ended. Guarded by this object. */
-  private CompletableFuture<Void> replacement = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> replacement = DONE;
 
   /** Guarded by this object. */
   private boolean isEnding;

@@ -15,37 +15,37 @@ import java.util.Arrays;
  * <p>Thread: as for {@link GroupCheckpoints}.
  */
 public final class CheckedFile {
+  private final GroupCheckpoints group;
   private final Disk disk;
-  private final Path directory;
   private final String name;
-  private volatile boolean exists;
 
-  CheckedFile(Disk disk, Path directory, String name) {
-    this.disk = disk;
-    this.directory = directory;
+  CheckedFile(GroupCheckpoints group, String name) {
+    this.group = group;
+    this.disk = group.disk();
     this.name = name;
   }
 
-  /** Notes a name in the directory, so that a file that is absent costs no access to the disk. */
-  void listed(String found) {
-    if (found.equals(name)) {
-      exists = true;
-    }
+  private Path path() {
+    return group.directory().resolve(name);
+  }
+
+  private boolean mayExist() {
+    return group.markers().exists(name);
   }
 
   /** Replaces the content durably. */
   public void write(byte[] content) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(name), withChecksum(content));
-    exists = true;
+    DurableFiles.createDirectories(disk, group.directory());
+    DurableFiles.write(disk, path(), withChecksum(content));
+    group.markers().setExists(name, true);
   }
 
   /** Replaces the content. After a power cut, the file may be missing or damaged. */
   public void writeWithoutSync(byte[] content) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
+    DurableFiles.createDirectories(disk, group.directory());
     delete();
-    try (Disk.DiskFile file = disk.open(directory.resolve(name))) {
-      exists = true;
+    try (Disk.DiskFile file = disk.open(path())) {
+      group.markers().setExists(name, true);
       file.write(ByteBuffer.wrap(withChecksum(content)), 0);
     }
   }
@@ -57,10 +57,10 @@ public final class CheckedFile {
 
   /** Deletes the file if it exists, without a sync. */
   public void delete() throws IOException {
-    if (exists && disk.exists(directory.resolve(name))) {
-      disk.delete(directory.resolve(name));
+    if (mayExist() && disk.exists(path())) {
+      disk.delete(path());
     }
-    exists = false;
+    group.markers().setExists(name, false);
   }
 
   /**
@@ -69,13 +69,13 @@ public final class CheckedFile {
    * @throws DamagedException if the file is damaged
    */
   public byte[] read() throws IOException {
-    byte[] all = exists ? DurableFiles.read(disk, directory.resolve(name)) : null;
+    byte[] all = mayExist() ? DurableFiles.read(disk, path()) : null;
     if (all == null) {
       return new byte[0];
     }
     int length = all.length - Integer.BYTES;
     if (length < 0 || ByteBuffer.wrap(all).getInt(length) != Checksum.of(all, length)) {
-      throw new DamagedException(directory.resolve(name) + " has a wrong checksum");
+      throw new DamagedException(path() + " has a wrong checksum");
     }
     return Arrays.copyOf(all, length);
   }

@@ -7,16 +7,16 @@ import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,18 +48,20 @@ public final class GroupCheckpoints {
   private static final LabelingLogger log = new LabelingLogger(GroupCheckpoints.class);
 
   private final Disk disk;
-  private final Path directory;
+  private final Path dataDirectory;
   private final int group;
   private final SuspectState suspect;
   private final GroupMarkers markers;
   private final CheckpointCopies copies;
-  private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
+
+  /** The newest one first. Replaced under the lock of this object. */
+  private volatile List<Long> instances = List.of();
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
 
   /** The size of each checkpoint that was the newest one in this process, by its instance. */
-  private final Map<Long, Long> sizes = new ConcurrentHashMap<>();
+  private volatile Map<Long, Long> sizes = Map.of();
 
   /** The checkpoint that an unfinished replacement has renamed; 0 if there is none. */
   private volatile long displaced;
@@ -70,7 +72,7 @@ public final class GroupCheckpoints {
   /** Guarded by {@link #replacementLock}. */
   private int replacements;
 
-  /** Whether this process has synced the names that lead to {@link #directory}. */
+  /** Whether this process has synced the names that lead to {@link #directory()}. */
   private volatile boolean isPathDurable;
 
   private record CheckpointSize(
@@ -79,10 +81,10 @@ public final class GroupCheckpoints {
   private GroupCheckpoints(Disk disk, Path dataDirectory, int group, CheckpointCopies copies) {
     this.copies = copies;
     this.disk = disk;
-    this.directory = groupsIn(dataDirectory).resolve(Integer.toString(group));
+    this.dataDirectory = dataDirectory;
     this.group = group;
     this.suspect = new SuspectState(this, disk);
-    this.markers = new GroupMarkers(disk, directory);
+    this.markers = new GroupMarkers(this);
   }
 
   /**
@@ -118,21 +120,21 @@ public final class GroupCheckpoints {
 
   /** Reads the names in the directory of the group. Returns whether it exists. */
   private boolean list() throws IOException {
-    if (!disk.exists(directory)) {
+    if (!disk.exists(directory())) {
       return false;
     }
-    for (String name : disk.list(directory)) {
+    for (String name : disk.list(directory())) {
       markers.listed(name);
       if (name.equals(SuspectState.DIRECTORY)) {
         suspect.setExists(true);
       }
       long sealed = instanceOf(SEALED, name);
       if (sealed > 0) {
-        instances.add(sealed);
+        add(sealed);
       }
       long replaced = instanceOf(REPLACED, name);
-      if (replaced > 0 && !disk.exists(directory.resolve(SEALED + replaced))) {
-        instances.add(replaced);
+      if (replaced > 0 && !disk.exists(directory().resolve(SEALED + replaced))) {
+        add(replaced);
         displaced = replaced;
       }
     }
@@ -169,25 +171,25 @@ public final class GroupCheckpoints {
 
   private void deleteIncomplete() throws IOException {
     undoReplacement();
-    List<String> names = disk.list(directory);
+    List<String> names = disk.list(directory());
     for (String name : names) {
       if (name.startsWith(TAKING)
           || name.startsWith(DELETED)
           || name.endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
-        DurableFiles.deleteTree(disk, directory.resolve(name));
+        DurableFiles.deleteTree(disk, directory().resolve(name));
       }
     }
     for (String name : names) {
       long begun = StagedCheckpoint.instanceOf(name);
       if (begun > 0 && begun <= newest()) { // The group has reached this instance in another way.
-        DurableFiles.deleteTree(disk, directory.resolve(name));
+        DurableFiles.deleteTree(disk, directory().resolve(name));
       }
     }
     // A killed process may have renamed a directory without syncing its name.
-    disk.syncDirectory(directory);
+    disk.syncDirectory(directory());
     for (String name : names) {
       if (name.startsWith(REPLACED)) {
-        discard(directory.resolve(name));
+        discard(directory().resolve(name));
       }
     }
     if (markers.isDamaged() && isEmptied(newest())) {
@@ -197,7 +199,7 @@ public final class GroupCheckpoints {
 
   private void undoReplacement() throws IOException {
     if (displaced != 0) {
-      disk.rename(directoryOf(displaced), directory.resolve(SEALED + displaced));
+      disk.rename(directoryOf(displaced), directory().resolve(SEALED + displaced));
       displaced = 0;
     }
   }
@@ -227,18 +229,35 @@ public final class GroupCheckpoints {
 
   /** Returns the directory of the group, which may not exist. */
   Path directory() {
-    return directory;
+    return groupsIn(dataDirectory).resolve(Integer.toString(group));
   }
 
   /** Returns the instances of all checkpoints, the newest first. */
   public List<Long> instances() {
-    return new ArrayList<>(instances.descendingSet());
+    return instances;
   }
 
   /** Returns the instance of the newest checkpoint; 0 if there is none. */
   public long newest() {
-    Long newest = instances.isEmpty() ? null : instances.last();
-    return newest == null ? 0 : newest;
+    List<Long> present = instances;
+    return present.isEmpty() ? 0 : present.get(0);
+  }
+
+  private synchronized void add(long instance) {
+    SortedSet<Long> all = new TreeSet<>(Comparator.reverseOrder());
+    all.addAll(SmallLists.with(instances, instance));
+    instances = List.copyOf(all);
+  }
+
+  private synchronized void noteSize(long instance, long bytes) {
+    Map<Long, Long> next = new HashMap<>(sizes);
+    next.put(instance, bytes);
+    next.keySet().retainAll(instances);
+    sizes = Map.copyOf(next);
+  }
+
+  private synchronized void remove(long instance) {
+    instances = SmallLists.without(instances, instance);
   }
 
   /** Returns the size of the newest checkpoint; 0 if there is none or it was not read yet. */
@@ -265,7 +284,7 @@ public final class GroupCheckpoints {
   public void measureOlder() throws IOException {
     for (long instance : instances()) {
       if (instance != newest() && !sizes.containsKey(instance)) {
-        sizes.put(instance, manifest(instance).totalBytes());
+        noteSize(instance, manifest(instance).totalBytes());
       }
     }
   }
@@ -284,16 +303,16 @@ public final class GroupCheckpoints {
 
   /** Returns the directory of a checkpoint. */
   public Path directoryOf(long instance) {
-    return directory.resolve(
-        (displaced > 0 && instance == displaced ? REPLACED : SEALED) + instance);
+    return directory()
+        .resolve((displaced > 0 && instance == displaced ? REPLACED : SEALED) + instance);
   }
 
   Path sealedDirectory(long instance) {
-    return directory.resolve(SEALED + instance);
+    return directory().resolve(SEALED + instance);
   }
 
   Path takingDirectory(long instance) {
-    return directory.resolve(TAKING + instance);
+    return directory().resolve(TAKING + instance);
   }
 
   /** Returns the directory of a machine in the directory of a checkpoint. */
@@ -371,8 +390,7 @@ public final class GroupCheckpoints {
     if (manifest.instance() != newest()) {
       return;
     }
-    sizes.keySet().retainAll(instances);
-    sizes.put(manifest.instance(), manifest.totalBytes());
+    noteSize(manifest.instance(), manifest.totalBytes());
     measured =
         new CheckpointSize(
             manifest.instance(),
@@ -532,15 +550,15 @@ public final class GroupCheckpoints {
       if (replace(instance, staged, mayReplace)) {
         measure(manifest, copiedBytes);
         removeCopyIf(copied -> copied == instance);
-        discard(directory.resolve(REPLACED + instance));
+        discard(directory().resolve(REPLACED + instance));
       } else {
         discard(staged);
       }
       return;
     }
     disk.rename(staged, directoryOf(instance));
-    disk.syncDirectory(directory);
-    instances.add(instance);
+    disk.syncDirectory(directory());
+    add(instance);
     measure(manifest, copiedBytes);
   }
 
@@ -552,7 +570,7 @@ public final class GroupCheckpoints {
       throw new IOException("the group has received another checkpoint in the meantime");
     }
     disk.rename(takingDirectory(instance), sealedDirectory(instance));
-    instances.add(instance);
+    add(instance);
     measure(manifest, manifest.totalBytes());
   }
 
@@ -575,12 +593,12 @@ public final class GroupCheckpoints {
    */
   public void extend(long base, Path file, String name, CheckpointManifest manifest)
       throws IOException {
-    Path taking = directory.resolve(TAKING + manifest.instance());
+    Path taking = directory().resolve(TAKING + manifest.instance());
     if (base == 0) {
       DurableFiles.createDirectories(disk, taking);
     } else {
       disk.rename(directoryOf(base), taking);
-      instances.remove(base);
+      remove(base);
     }
     disk.rename(file, taking.resolve(name));
     DurableFiles.write(disk, taking.resolve(MANIFEST), manifest.encode());
@@ -593,7 +611,7 @@ public final class GroupCheckpoints {
    */
   void syncPath() throws IOException {
     if (!isPathDurable) {
-      Path groups = DurableFiles.parent(directory);
+      Path groups = DurableFiles.parent(directory());
       disk.syncDirectory(groups);
       disk.syncDirectory(DurableFiles.parent(groups));
       isPathDurable = true;
@@ -603,7 +621,7 @@ public final class GroupCheckpoints {
   /** After a crash at any step, the instance has the old checkpoint or the new one. Rule C3. */
   private boolean replace(long instance, Path staged, LongPredicate mayReplace) throws IOException {
     Path sealed = sealedDirectory(instance);
-    Path old = directory.resolve(REPLACED + instance);
+    Path old = directory().resolve(REPLACED + instance);
     synchronized (replacementLock) {
       if (!mayReplace.test(instance)) {
         return false;
@@ -613,10 +631,10 @@ public final class GroupCheckpoints {
       discard(old);
       disk.rename(sealed, old);
       displaced = instance;
-      disk.syncDirectory(directory);
+      disk.syncDirectory(directory());
       disk.rename(staged, sealed);
       displaced = 0;
-      disk.syncDirectory(directory);
+      disk.syncDirectory(directory());
       return true;
     }
   }
@@ -687,15 +705,15 @@ public final class GroupCheckpoints {
    * checkpoint.
    */
   public void delete(long instance) throws IOException {
-    Path going = directory.resolve(DELETED + instance);
+    Path going = directory().resolve(DELETED + instance);
     discard(going);
-    instances.remove(instance);
+    remove(instance);
     disk.rename(directoryOf(instance), going);
     if (displaced == instance) {
       displaced = 0;
     }
     if (copies.instanceOf(group) <= instance) { // See SmallCheckpoints.restore.
-      disk.syncDirectory(directory);
+      disk.syncDirectory(directory());
     }
     DurableFiles.deleteTree(disk, going);
     removeCopyIf(copied -> copied == instance);
@@ -746,19 +764,19 @@ public final class GroupCheckpoints {
 
   /** Returns whether the group has a directory or a copy, which {@link #deleteAll} removes. */
   public boolean hasFiles() throws IOException {
-    return disk.exists(directory) || copies.instanceOf(group) > 0;
+    return disk.exists(directory()) || copies.instanceOf(group) > 0;
   }
 
   /** Deletes all files of the group. */
   public void deleteAll() throws IOException {
-    instances.clear();
+    instances.forEach(this::remove);
 
     isPathDurable = false;
     markers.deleted();
     suspect.setExists(false);
-    if (disk.kind(directory) != Disk.Kind.NOTHING) {
-      DurableFiles.deleteTree(disk, directory);
-      disk.syncDirectory(DurableFiles.parent(directory));
+    if (disk.kind(directory()) != Disk.Kind.NOTHING) {
+      DurableFiles.deleteTree(disk, directory());
+      disk.syncDirectory(DurableFiles.parent(directory()));
     }
     copies.remove(group);
   }

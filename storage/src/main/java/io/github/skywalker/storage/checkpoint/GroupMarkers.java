@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,40 +23,47 @@ public final class GroupMarkers {
 
   private static final String DAMAGED = "damaged";
 
+  private static final String SKIPPED = "skipped";
+  private static final String DIFFERENT_STATES = "different-states";
+  private static final String KEPT_OUTPUTS = "kept-outputs";
+
+  private final GroupCheckpoints group;
   private final Disk disk;
-  private final Path directory;
-  private final CheckedFile skipped;
-
-  private final CheckedFile differentStates;
-
-  private final CheckedFile keptOutputs;
 
   /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
   private final Object loadingLock = new Object();
+
+  /** The checked files that were listed or written. The others cost no access to the disk. */
+  private volatile List<String> checked = List.of();
 
   private volatile boolean isDamaged;
 
   /** False if the file {@link #LOADING} was not listed, and not written since. */
   private volatile boolean mayBeLoading;
 
-  GroupMarkers(Disk disk, Path directory) {
-    this.disk = disk;
-    this.directory = directory;
-    this.skipped = new CheckedFile(disk, directory, "skipped");
-    this.differentStates = new CheckedFile(disk, directory, "different-states");
-    this.keptOutputs = new CheckedFile(disk, directory, "kept-outputs");
+  GroupMarkers(GroupCheckpoints group) {
+    this.group = group;
+    this.disk = group.disk();
   }
 
   /** Notes a name in the directory of the group. */
   void listed(String name) {
-    skipped.listed(name);
-    differentStates.listed(name);
-    keptOutputs.listed(name);
-    if (name.equals(DAMAGED)) {
+    if (List.of(SKIPPED, DIFFERENT_STATES, KEPT_OUTPUTS).contains(name)) {
+      setExists(name, true);
+    } else if (name.equals(DAMAGED)) {
       isDamaged = true;
     } else if (name.equals(LOADING)) {
       mayBeLoading = true;
     }
+  }
+
+  boolean exists(String checkedFile) {
+    return checked.contains(checkedFile);
+  }
+
+  synchronized void setExists(String checkedFile, boolean exists) {
+    List<String> others = SmallLists.without(checked, checkedFile);
+    checked = exists ? SmallLists.with(others, checkedFile) : others;
   }
 
   /** Notes that the directory is being deleted. */
@@ -70,8 +78,9 @@ public final class GroupMarkers {
   public void noteLoading(long instance) throws IOException {
     synchronized (loadingLock) {
       mayBeLoading = true;
-      DurableFiles.createDirectories(disk, directory);
-      DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
+      DurableFiles.createDirectories(disk, group.directory());
+      DurableFiles.write(
+          disk, group.directory().resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
     }
   }
 
@@ -87,15 +96,15 @@ public final class GroupMarkers {
   public void noteLoadedIf(BooleanSupplier condition) throws IOException {
     synchronized (loadingLock) {
       if (condition.getAsBoolean() && isLoading()) {
-        disk.delete(directory.resolve(LOADING));
-        disk.syncDirectory(directory);
+        disk.delete(group.directory().resolve(LOADING));
+        disk.syncDirectory(group.directory());
       }
     }
   }
 
   /** Returns whether machines began to load a checkpoint, and did not finish. */
   public boolean isLoading() throws IOException {
-    return mayBeLoading && disk.exists(directory.resolve(LOADING));
+    return mayBeLoading && disk.exists(group.directory().resolve(LOADING));
   }
 
   /**
@@ -103,13 +112,14 @@ public final class GroupMarkers {
    * value. The log may hold the value only as a vote.
    */
   public void noteDispute(long instance) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
+    DurableFiles.createDirectories(disk, group.directory());
+    DurableFiles.write(
+        disk, group.directory().resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
   }
 
   /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */
   public long disputedInstance() throws IOException {
-    byte[] text = DurableFiles.read(disk, directory.resolve(DISPUTED));
+    byte[] text = DurableFiles.read(disk, group.directory().resolve(DISPUTED));
     return text == null ? 0 : GroupCheckpoints.instanceOf("", new String(text, UTF_8));
   }
 
@@ -121,16 +131,16 @@ public final class GroupMarkers {
    */
   public void noteDamage(String file) throws IOException {
     isDamaged = true;
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(DAMAGED), file.getBytes(UTF_8));
+    DurableFiles.createDirectories(disk, group.directory());
+    DurableFiles.write(disk, group.directory().resolve(DAMAGED), file.getBytes(UTF_8));
   }
 
   /** Ends the effect of {@link #noteDamage}. */
   public void forgetDamage() throws IOException {
-    if (disk.kind(directory.resolve(DAMAGED)) != Disk.Kind.NOTHING) {
-      DurableFiles.deleteTree(disk, directory.resolve(DAMAGED));
+    if (disk.kind(group.directory().resolve(DAMAGED)) != Disk.Kind.NOTHING) {
+      DurableFiles.deleteTree(disk, group.directory().resolve(DAMAGED));
     }
-    disk.syncDirectory(directory);
+    disk.syncDirectory(group.directory());
     isDamaged = false;
   }
 
@@ -141,13 +151,13 @@ public final class GroupMarkers {
 
   /** Returns the file of the {@link #noteDamage} that is in effect; null if there is none. */
   public @Nullable String damagedFile() throws IOException {
-    byte[] name = isDamaged ? DurableFiles.read(disk, directory.resolve(DAMAGED)) : null;
+    byte[] name = isDamaged ? DurableFiles.read(disk, group.directory().resolve(DAMAGED)) : null;
     return name == null ? null : new String(name, UTF_8);
   }
 
   /** Stores the list of the skipped commands durably, with a checksum. */
   public void noteSkipped(byte[] list) throws IOException {
-    skipped.write(list);
+    new CheckedFile(group, SKIPPED).write(list);
   }
 
   /**
@@ -156,16 +166,16 @@ public final class GroupMarkers {
    * @throws DamagedException if the file is damaged
    */
   public byte[] skipped() throws IOException {
-    return skipped.read();
+    return new CheckedFile(group, SKIPPED).read();
   }
 
   /** Returns the record of different digests, and of the decision between them. Rule H8. */
   public CheckedFile differentStates() {
-    return differentStates;
+    return new CheckedFile(group, DIFFERENT_STATES);
   }
 
   /** Returns the outputs of requests with an id, between a close and the next start. Rule E8. */
   public CheckedFile keptOutputs() {
-    return keptOutputs;
+    return new CheckedFile(group, KEPT_OUTPUTS);
   }
 }

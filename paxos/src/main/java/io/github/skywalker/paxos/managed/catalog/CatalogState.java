@@ -342,31 +342,32 @@ public final class CatalogState {
     }
   }
 
-  public void put(CatalogGroup group) {
-    CatalogGroup before = groups.put(group.getId(), group);
-    unpublished.add(group.getId());
+  public void put(CatalogGroup row) {
+    // All rows of a type share its name, and all indexes share one boxed id.
+    CatalogGroup group = row.toBuilder().setType(row.getType().intern()).build();
+    Integer id = group.getId();
+    CatalogGroup before = groups.put(id, group);
+    unpublished.add(id);
     countBytes(group, 1);
     countBytes(before, -1);
     if (before == null) {
-      groupsByType
-          .computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet())
-          .add(group.getId());
+      groupsByType.computeIfAbsent(group.getType(), type -> ConcurrentHashMap.newKeySet()).add(id);
       Shard.ofGroup(group.getName())
           .map(
               shard ->
                   groupsOfShards.computeIfAbsent(
                       shard.name(), name -> new ConcurrentSkipListSet<>()))
-          .ifPresent(same -> same.add(group.getId()));
+          .ifPresent(same -> same.add(id));
     }
-    group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
+    group.getFormerList().forEach(former -> recoveredBy.put(former, id));
     if (before != null && group.getFormerCount() == 0) {
       before.getFormerList().forEach(recoveredBy::remove);
     }
     group.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
     if (group.getFailedCount() > 0) {
-      failing.add(group.getId());
+      failing.add(id);
     } else {
-      failing.remove(group.getId());
+      failing.remove(id);
     }
     // A new size must not let readers see a count that is too low for a moment.
     if (before == null
@@ -375,10 +376,10 @@ public final class CatalogState {
       count(before, -1);
       count(group, 1);
     }
-    if (group.getId() != Catalog.GROUP) {
-      ids.put(group.getName(), group.getId());
+    if (id != Catalog.GROUP) {
+      ids.put(group.getName(), id);
     }
-    var unused = holds(group, self) ? own.add(group.getId()) : own.remove(group.getId());
+    var unused = holds(group, self) ? own.add(id) : own.remove(id);
   }
 
   void remove(CatalogGroup group) {
