@@ -84,7 +84,9 @@ final class UpgradeTest {
     String founder = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
     String released = Releases.jar("--ledger");
     found(founder);
-    run(founder, Main.class, "open", "acme", "a0", "--nodes=" + address(1));
+    Jvm.of(Main.class, "open", "acme", "a0", "--nodes=" + address(1))
+        .classPath(founder)
+        .run(directory.resolve("first.log"));
     operate("checkpoint");
     for (int node = 1; node <= 3; node++) {
       nodes.stop(node, PATIENCE_SECONDS);
