@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
@@ -14,6 +15,8 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.copy.SurvivingNode;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.simulation.CrashDisk.Operation;
 import io.github.skywalker.storage.checkpoint.CheckpointCopies;
@@ -24,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -207,6 +211,7 @@ final class LogBoundTest {
   @Test
   void smallCheckpointsShareTheirSyncsAndAStartRestoresTheirFiles() throws IOException {
     startCluster();
+    int lastGroup = cluster.node(0).groups().stream().max(Integer::compare).orElseThrow();
     Path groups = cluster.dataDirectory(0).resolve("groups");
     AtomicInteger syncs = new AtomicInteger();
     AtomicInteger checkpoints = new AtomicInteger();
@@ -232,12 +237,41 @@ final class LogBoundTest {
     cluster.stop(2);
     for (int place = 0; place < 3; place++) {
       DurableFiles.deleteTree(new FileDisk(), cluster.dataDirectory(place).resolve("groups"));
+      try (SurvivingNode stopped = new SurvivingNode(cluster.dataDirectory(place))) {
+        assertNotNull(stopped.checkpoint(lastGroup), "the checkpoint for a recovery");
+      }
       cluster.worlds.put(place, world());
       cluster.start(place);
     }
 
     cluster.node(0).ready().join();
     assertAllCounted(0);
+  }
+
+  @Test
+  void theLogCopiesNoValuesThatACheckpointCovers() throws IOException {
+    startCluster();
+    Path log = cluster.dataDirectory(0).resolve("log");
+    AtomicInteger reads = new AtomicInteger();
+    cluster.worlds.get(0).faults =
+        (operation, file) -> {
+          if (operation == Operation.READ && file.startsWith(log)) {
+            reads.incrementAndGet();
+          }
+          return null;
+        };
+    for (int step = 0; step < 8; step++) {
+      write(ROUNDS_FOR_BOUND / 3);
+      cluster
+          .node(0)
+          .groups()
+          .forEach(id -> cluster.node(0).control().local().checkpoint(id).join());
+      VirtualBed.pass(Duration.ofSeconds(2));
+    }
+    awaitBoundedLog(0);
+
+    // The states of the groups are still copied.
+    assertTrue(reads.get() <= 4 * GROUPS, reads + " reads for " + rounds * GROUPS + " values");
   }
 
   @Test

@@ -591,7 +591,7 @@ public final class Journal implements LogStore {
   }
 
   @Override
-  public SortedMap<Integer, Long> keepNewest(long bytes) {
+  public SortedMap<Integer, OldValues> keepNewest(long bytes) {
     files.keepUpTo(bytes);
     return damage.isEmpty() ? outdated.groupsBefore(bytes) : Collections.emptySortedMap();
   }

@@ -148,14 +148,21 @@ public interface LogStore extends Closeable {
 
   /**
    * Sets the size of the newest part of the log that is worth keeping, and returns the groups that
-   * should delete their values in the older part.
+   * have values in the older part.
    *
-   * @return the last such instance of each group. It is the same object as in the last call, unless
-   *     the segments of the older part have changed.
+   * @return the same object as in the last call, unless the segments of the older part have changed
    */
-  default SortedMap<Integer, Long> keepNewest(long bytes) {
+  default SortedMap<Integer, OldValues> keepNewest(long bytes) {
     return Collections.emptySortedMap();
   }
+
+  /**
+   * The values of a group in the older part of the log.
+   *
+   * @param upTo their last instance
+   * @param areMany whether they must be deleted to free a segment. Otherwise the log can copy them.
+   */
+  record OldValues(long upTo, boolean areMany) {}
 
   /**
    * Returns the last instance of a group in the segments that the {@link #groupsToClean} should

@@ -1,12 +1,15 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.storage.LogStore.OldValues;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 
 /**
  * Finds the groups whose values keep the part of the log in use that is older than its bound.
@@ -20,14 +23,14 @@ import java.util.TreeSet;
 final class OutdatedSegments {
   private final JournalIndex index;
   private List<Segment> examined = List.of();
-  private SortedMap<Integer, Long> groups = Collections.emptySortedMap();
+  private SortedMap<Integer, OldValues> groups = Collections.emptySortedMap();
 
   OutdatedSegments(JournalIndex index) {
     this.index = index;
   }
 
   /** See {@link LogStore#keepNewest}. */
-  synchronized SortedMap<Integer, Long> groupsBefore(long keptBytes) {
+  synchronized SortedMap<Integer, OldValues> groupsBefore(long keptBytes) {
     List<Segment> present = bothEnds(index.sealed(), keptBytes);
     if (!present.equals(examined)) {
       examined = present;
@@ -52,18 +55,21 @@ final class OutdatedSegments {
     return ends;
   }
 
-  private SortedMap<Integer, Long> holdersOf(List<Segment> segments) {
-    Set<Integer> holders = new TreeSet<>();
-    segments.forEach(segment -> CleaningCandidates.addLargest(index, segment, holders));
-    SortedMap<Integer, Long> last = new TreeMap<>();
-    for (int group : holders) {
-      for (Segment segment : segments) {
-        int at = segment.find(group);
-        if (at >= 0 && index.neededValueBytes(segment, at) > 0) {
-          last.merge(group, segment.holding(at).last(), Math::max);
+  private SortedMap<Integer, OldValues> holdersOf(List<Segment> segments) {
+    Set<Integer> largest = new TreeSet<>();
+    segments.forEach(segment -> CleaningCandidates.addLargest(index, segment, largest));
+    SortedMap<Integer, OldValues> holders = new TreeMap<>();
+    for (Segment segment : segments) {
+      for (int at = 0; at < segment.groups().length; at++) {
+        if (index.neededValueBytes(segment, at) > 0) {
+          int group = segment.groups()[at];
+          holders.merge(
+              group,
+              new OldValues(segment.holding(at).last(), largest.contains(group)),
+              BinaryOperator.maxBy(Comparator.comparingLong(OldValues::upTo)));
         }
       }
     }
-    return last;
+    return holders;
   }
 }

@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.LogStore.OldValues;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
@@ -42,8 +43,8 @@ final class LogBound {
   private final long bytesAtStart;
   private final long startedAt;
 
-  /** The groups with outdated values at the last round, and the last such instance of each. */
-  private SortedMap<Integer, Long> outdated = Collections.emptySortedMap();
+  /** The groups with outdated values at the last round. */
+  private SortedMap<Integer, OldValues> outdated = Collections.emptySortedMap();
 
   /** Whether a group of the last round may still delete values. */
   private boolean isIncomplete;
@@ -74,7 +75,7 @@ final class LogBound {
       return;
     }
     long bound = Math.max(leastBytes, (long) (CHECKPOINT_FACTOR * checkpointBytes));
-    SortedMap<Integer, Long> found = store.keepNewest(bound);
+    SortedMap<Integer, OldValues> found = store.keepNewest(bound);
     if (isNew(found) || (isIncomplete && now - askedAt >= PAUSE_NANOS)) {
       outdated = found;
       askedAt = now;
@@ -83,7 +84,7 @@ final class LogBound {
   }
 
   @SuppressWarnings("ReferenceEquality") // A comparison of the entries would visit all groups.
-  private boolean isNew(SortedMap<Integer, Long> found) {
+  private boolean isNew(SortedMap<Integer, OldValues> found) {
     return found != outdated;
   }
 
@@ -91,16 +92,20 @@ final class LogBound {
     List<CheckpointTurns.Request> requests = new ArrayList<>();
     List<Integer> unable = new ArrayList<>();
     isIncomplete = false;
-    for (Map.Entry<Integer, Long> each : outdated.entrySet()) {
+    for (Map.Entry<Integer, OldValues> each : outdated.entrySet()) {
       int id = each.getKey();
       Group group = groups.get(id);
       GroupCheckpointing parts = group == null ? null : group.checkpointing();
-      if (parts != null && !parts.checkpoints().isPossible()) {
+      OldValues old = each.getValue();
+      // A few values are not worth a checkpoint. If one covers them, the log need not copy them.
+      long covered = parts == null ? 0 : parts.checkpoints().newest();
+      long upTo = old.areMany() ? old.upTo() : Math.min(old.upTo(), covered);
+      if (old.areMany() && parts != null && !parts.checkpoints().isPossible()) {
         unable.add(id);
-      } else if (store.last(id) > 0 && store.cleanedUpTo(id) < each.getValue()) {
+      } else if (store.last(id) > 0 && store.cleanedUpTo(id) < upTo) {
         isIncomplete = true;
         if (parts != null) {
-          requests.add(request(id, parts.checkpoints(), each.getValue()));
+          requests.add(request(id, parts.checkpoints(), upTo));
         }
       }
     }
