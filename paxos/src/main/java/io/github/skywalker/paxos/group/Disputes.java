@@ -134,7 +134,7 @@ public final class Disputes {
   private static boolean mayLoseState(int node, MachinesTold named, Decision last) {
     DisputeState its = DisputeCodec.read(named.getDispute());
     return last.supersedes(its.decision())
-        ? named.hasDispute() && !last.keepers().contains(node)
+        ? !last.keepers().contains(node)
         : named.getIsRevocable() && !its.isOpen();
   }
 
@@ -265,18 +265,6 @@ public final class Disputes {
     List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
     if (lagBehindAllLogs(keepers, answers)) {
       return cannotCatchUp(node);
-    }
-    List<Integer> tooOld =
-        nodes(answers, each -> !each.hasDispute() && known.isOpen()).stream()
-            .filter(each -> !keepers.contains(each))
-            .toList();
-    if (!tooOld.isEmpty()) {
-      return result(
-          Status.UNAVAILABLE,
-          "the nodes "
-              + tooOld
-              + " would have to replace their states, and their version of the library knows no"
-              + " decisions. Upgrade them first");
     }
     Evidence evidence = known.evidence();
     long instance =
