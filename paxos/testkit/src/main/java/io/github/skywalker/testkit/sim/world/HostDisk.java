@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.simulation.CrashDisk.Operation;
+import io.github.skywalker.storage.checkpoint.CheckpointCopies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedSet;
@@ -124,7 +125,8 @@ public final class HostDisk {
   }
 
   private static boolean isCheckpoint(Path path) {
-    return path.getFileName().toString().startsWith(CHECKPOINT);
+    String name = path.getFileName().toString();
+    return name.startsWith(CHECKPOINT) && !name.startsWith(CheckpointCopies.FILE);
   }
 
   private static long instanceOf(Path checkpoint) {
