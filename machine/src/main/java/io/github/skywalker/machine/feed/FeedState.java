@@ -117,6 +117,11 @@ public final class FeedState {
     return own().events;
   }
 
+  /** Whether the replica may have events, consumers or messages. */
+  public boolean isUsed() {
+    return tables != EMPTY;
+  }
+
   /** Returns the size of the kept events. */
   public long eventBytes() {
     return tables.events.bytes();

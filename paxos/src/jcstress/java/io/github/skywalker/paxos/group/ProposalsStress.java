@@ -4,7 +4,6 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
@@ -13,15 +12,16 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
-import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
+import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.TaskLoop;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -54,24 +54,14 @@ public class ProposalsStress {
   private static ProposalCheck check(GroupOptions options) {
     GroupView view =
         new GroupView(
-            Phase.PREPARED,
-            ALONE,
-            ALONE,
-            Optional.empty(),
-            Ballot.ZERO,
-            Ballot.ZERO,
-            Ballot.ZERO,
-            false,
-            0,
-            0,
-            MachineVersions.NONE,
-            0,
-            0,
-            Map.of(),
-            Set.of(),
-            Map.of(),
-            null,
-            null);
+            new Replica(
+                new Replica.Options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
+                Ballot.ZERO,
+                ALONE,
+                new Grants(1, 1, Long.MIN_VALUE),
+                WallClocks.unused(),
+                Shortages.unused(),
+                new ElectionLimit(1)));
     RequestBounds ofNode = new RequestBounds("proposals on this node", 100, 1 << 20);
     return new ProposalCheck(
         1,

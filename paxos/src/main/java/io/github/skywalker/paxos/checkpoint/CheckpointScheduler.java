@@ -186,8 +186,9 @@ public final class CheckpointScheduler {
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only the group loop writes the field.
   public void decided(long instance, int valueBytes) {
     bytes += valueBytes;
-    if (instance > applier.heldUpTo()) {
-      space.decided(valueBytes);
+    boolean owesMore = instance > applier.heldUpTo() && space.decided(valueBytes);
+    if (owesMore || CheckpointSpace.reachesStep(bytes, valueBytes)) {
+      progressed.run();
     }
   }
 
@@ -263,6 +264,7 @@ public final class CheckpointScheduler {
     }
     boolean isStored = hint.storedUpTo() >= point.image.instance();
     awaitsHint = isStored ? null : point;
+    progressed.run();
     return isStored ? point : null;
   }
 
@@ -662,9 +664,9 @@ public final class CheckpointScheduler {
     return kept.copiedBytes();
   }
 
-  /** Returns the size of the values that were decided since the last checkpoint. Thread: any. */
+  /** Returns the rounded size of the values since the last checkpoint. Thread: any. */
   public long decidedBytes() {
-    return bytes;
+    return CheckpointSpace.rounded(bytes);
   }
 
   /** Ends the scheduler and deletes all checkpoints, because the group was removed. */

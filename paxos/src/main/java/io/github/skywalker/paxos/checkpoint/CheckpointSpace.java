@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class CheckpointSpace {
+  private static final long LEAST_STEP_BYTES = 16 << 10;
   private static final long SMALL_COPY_BYTES = 64 << 10;
   private static final long FEW_LINKED_BYTES = 1 << 20;
 
@@ -68,11 +69,25 @@ public final class CheckpointSpace {
     growthRate = Math.max(0, Math.min(1, rate));
   }
 
-  /** Notes a value that the files of the machines lack. Thread: group loop. */
-  void decided(int valueBytes) {
-    if (storesOwnState) {
-      owedBytes.addAndGet(valueBytes);
-    }
+  /**
+   * Notes a value that the files of the machines lack. Thread: group loop.
+   *
+   * @return whether the {@linkplain #rounded rounded} size of all such values has changed
+   */
+  boolean decided(int valueBytes) {
+    return storesOwnState && reachesStep(owedBytes.addAndGet(valueBytes), valueBytes);
+  }
+
+  /**
+   * Rounds a size down by at most 16 KiB or a sixteenth. The sums of a node use rounded sizes, so
+   * that most values do not change them.
+   */
+  public static long rounded(long bytes) {
+    return bytes & -Math.max(LEAST_STEP_BYTES, Long.highestOneBit(bytes) >> 4);
+  }
+
+  static boolean reachesStep(long sum, int added) {
+    return rounded(sum) != rounded(sum - added);
   }
 
   /** Thread: group loop. */
@@ -103,8 +118,17 @@ public final class CheckpointSpace {
 
   /** Returns the space that the next checkpoint probably needs for its copies. */
   public long roomBytes() {
+    return roomAfter(loggedBytes.getAsLong());
+  }
+
+  /** Like {@link #roomBytes}, for the {@linkplain #rounded rounded} size of the values. */
+  public long roundedRoomBytes() {
+    return roomAfter(rounded(loggedBytes.getAsLong()));
+  }
+
+  private long roomAfter(long valueBytes) {
     long copied = kept.copiedBytes();
-    return copied + copied / 4 + (long) (growthRate * loggedBytes.getAsLong());
+    return copied + copied / 4 + (long) (growthRate * valueBytes);
   }
 
   /**

@@ -69,6 +69,9 @@ public final class HeartbeatCodec {
               .addAllVersions(write(mark.versions()))
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
+    for (Heartbeats.Advance advance : beat.advances()) {
+      out.addAdvancedGroups(advance.group()).addAdvancedChosenUpTo(advance.chosenUpTo());
+    }
     return Envelope.newBuilder().setHeartbeat(out).build();
   }
 
@@ -78,6 +81,7 @@ public final class HeartbeatCodec {
     for (int i = 0; i < beat.progress().size(); i++) {
       out.getMarksBuilder(i).setStoredUpTo(beat.progress().get(i).storedUpTo());
     }
+    beat.advances().forEach(advance -> out.addAdvancedStoredUpTo(advance.storedUpTo()));
     return encoded.toBuilder().setHeartbeat(out).build();
   }
 
@@ -236,10 +240,31 @@ public final class HeartbeatCodec {
         in.getSentNanos(),
         in.getDigest(),
         marks,
+        readAdvances(in),
         in.getMasterPriority(),
         in.getNamesAllGroups(),
         read(in.getLinks()),
         read(in.getMasters()));
+  }
+
+  private static List<Heartbeats.Advance> readAdvances(io.github.skywalker.proto.Heartbeat in)
+      throws MalformedMessageException {
+    int count = in.getAdvancedGroupsCount();
+    boolean hasStored = in.getAdvancedStoredUpToCount() > 0;
+    if (count > Heartbeats.MAX_ADVANCES
+        || in.getAdvancedChosenUpToCount() != count
+        || (hasStored && in.getAdvancedStoredUpToCount() != count)) {
+      throw new MalformedMessageException("a heartbeat with an impossible list of advances", null);
+    }
+    List<Heartbeats.Advance> advances = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      advances.add(
+          new Heartbeats.Advance(
+              in.getAdvancedGroups(i),
+              in.getAdvancedChosenUpTo(i),
+              hasStored ? in.getAdvancedStoredUpTo(i) : 0));
+    }
+    return advances;
   }
 
   private static MasterReport read(io.github.skywalker.proto.MasterReport in)

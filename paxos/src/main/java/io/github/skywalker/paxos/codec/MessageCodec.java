@@ -384,6 +384,7 @@ public final class MessageCodec {
         case SUCCEED -> new Message.Succeed(read(in.getSucceed().getBallot()));
         case HEARTBEAT,
             GRANT,
+            ANNOUNCEMENTS,
             CHECKPOINT_OFFER,
             PIECE_WANTED,
             PIECE,

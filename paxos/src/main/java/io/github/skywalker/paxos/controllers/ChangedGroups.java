@@ -27,6 +27,7 @@ public final class ChangedGroups {
   private final NavigableSet<Integer> open = new ConcurrentSkipListSet<>();
 
   final ProgressLog progress = new ProgressLog();
+  volatile IntPredicate unchecked = group -> false;
 
   public ChangedGroups(Observer observer, LongSupplier clock) {
     this.observer = observer;
@@ -69,8 +70,9 @@ public final class ChangedGroups {
   }
 
   /**
-   * Call it after any other change of a replica: a step of its core, a new report of a peer, or a
-   * checkpoint. Only the lists {@linkplain Subscription#withProgress with progress} get it.
+   * Call it after any other change of a replica that can concern a controller: another ballot or
+   * state here or on a peer, a checkpoint, or progress that crosses a threshold. Only the lists
+   * {@linkplain Subscription#withProgress with progress} get it.
    */
   public void progressed(int group) {
     progress.add(group);
@@ -84,6 +86,14 @@ public final class ChangedGroups {
     progress.removeIf(isGone);
     lists.forEach(list -> list.forget(isGone));
     forgetters.forEach(each -> each.accept(isGone));
+  }
+
+  /**
+   * Names the groups whose progress the next heartbeat has yet to compare with the thresholds. The
+   * audits leave them out.
+   */
+  public void setUnchecked(IntPredicate groups) {
+    unchecked = groups;
   }
 
   /** Adds a part of the node that {@link #forget} calls too. It may keep the condition. */

@@ -178,6 +178,7 @@ public final class WorkList {
     if (next != null
         && !listed.contains(next)
         && !backlog.contains(next)
+        && !(subscription.followsProgress && subscription.changes.unchecked.test(next))
         && hasWork.test(next)
         && !changed.contains(next)) {
       listed.add(next);

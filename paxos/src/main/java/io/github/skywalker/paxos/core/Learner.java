@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,7 @@ final class Learner {
   /** The highest {@code chosenUpTo} that each peer has reported. */
   private PeerProgress chosenAt = PeerProgress.NONE;
 
-  private Set<Integer> notVoting = new TreeSet<>();
+  private Set<Integer> notVoting = Collections.emptySet();
   private final RetryTimer asking;
 
   private final LogComparison comparison;
@@ -159,10 +160,24 @@ final class Learner {
     if (disagreement.isOutvoted(from)) {
       return;
     }
-    chosenAt = chosenAt.with(from, chosenUpTo);
+    note(from, chosenUpTo);
     take();
     askIfLacking(now);
     comparison.heard(from, chosenUpTo, now);
+  }
+
+  /** Notes the {@code chosenUpTo} of a peer, and does nothing else. */
+  @SuppressWarnings("ReferenceEquality") // Only a new peer causes another object.
+  void note(int peer, long chosenUpTo) {
+    PeerProgress raised = chosenAt.with(peer, chosenUpTo);
+    if (raised != chosenAt) {
+      chosenAt = raised;
+    }
+  }
+
+  /** Whether this node lacks no value, and has no comparison of the logs to begin. */
+  boolean isIdle() {
+    return lack() == 0 && asking.at() == Grants.NEVER && !comparison.isUnasked();
   }
 
   /** Notes whether a peer votes. */
@@ -170,7 +185,7 @@ final class Learner {
     if (notVoting.contains(peer) == votes) {
       Set<Integer> changed = new TreeSet<>(notVoting);
       var unused = votes ? changed.remove(peer) : changed.add(peer);
-      notVoting = changed;
+      notVoting = changed.isEmpty() ? Collections.emptySet() : changed;
     }
   }
 
@@ -459,8 +474,8 @@ final class Learner {
     }
   }
 
-  /** The {@code chosenUpTo} of each peer, as far as this node knows, by node id; never changed. */
-  Map<Integer, Long> peers() {
+  /** The {@code chosenUpTo} of each peer, as far as this node knows, by node id. */
+  PeerProgress peers() {
     return chosenAt;
   }
 

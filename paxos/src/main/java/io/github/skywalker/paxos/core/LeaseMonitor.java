@@ -102,6 +102,11 @@ final class LeaseMonitor {
     }
   }
 
+  /** Whether the lease is not live, or waits for a member to open the group. */
+  boolean isWaiting() {
+    return awaitsOpening || withoutSince != Grants.NEVER;
+  }
+
   /** Whether the ballot has had no live lease for the length of a lease. */
   boolean hasExpired(long now) {
     return withoutSince != Grants.NEVER && now - withoutSince >= leaseNanos;

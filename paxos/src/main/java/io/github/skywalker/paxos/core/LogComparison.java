@@ -89,7 +89,7 @@ final class LogComparison {
     return false;
   }
 
-  private boolean isUnasked() {
+  boolean isUnasked() {
     return instance != 0 && asked == 0;
   }
 

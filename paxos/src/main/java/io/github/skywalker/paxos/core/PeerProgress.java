@@ -7,22 +7,22 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code chosenUpTo} of each peer, in the order of the node ids. Immutable, so that other
- * threads can read it. Most Accept messages change one number, so a changed copy allocates only one
- * small array.
+ * The {@code chosenUpTo} of each peer, in the order of the node ids. The numbers rise in place, and
+ * other threads may read them. Another set of peers needs another object.
  */
-final class PeerProgress extends AbstractMap<Integer, Long> {
-  static final PeerProgress NONE = of(Map.of());
+public final class PeerProgress extends AbstractMap<Integer, Long> {
+  public static final PeerProgress NONE = of(Map.of());
 
   private final int[] nodes;
-  private final long[] chosenUpTo;
+  private final AtomicLongArray chosenUpTo;
 
   private PeerProgress(int[] nodes, long[] chosenUpTo) {
     this.nodes = nodes;
-    this.chosenUpTo = chosenUpTo;
+    this.chosenUpTo = new AtomicLongArray(chosenUpTo);
   }
 
   static PeerProgress of(Map<Integer, Long> byNode) {
@@ -32,18 +32,20 @@ final class PeerProgress extends AbstractMap<Integer, Long> {
         sorted.values().stream().mapToLong(Long::longValue).toArray());
   }
 
-  /** Returns the progress with a peer's {@code chosenUpTo} raised. Ignores a lower instance. */
+  /**
+   * Raises the {@code chosenUpTo} of a peer. Ignores a lower instance.
+   *
+   * @return this object, or a copy if the peer is new
+   */
   PeerProgress with(int node, long instance) {
     int at = Arrays.binarySearch(nodes, node);
-    if (instance <= (at < 0 ? -1 : chosenUpTo[at])) {
-      return this;
-    }
     if (at < 0) {
-      return withNewPeer(node, instance);
+      return instance < 0 ? this : withNewPeer(node, instance);
     }
-    long[] raised = Arrays.copyOf(chosenUpTo, chosenUpTo.length);
-    raised[at] = instance;
-    return new PeerProgress(nodes, raised);
+    if (instance > chosenUpTo.get(at)) {
+      chosenUpTo.setRelease(at, instance);
+    }
+    return this;
   }
 
   private PeerProgress withNewPeer(int node, long instance) {
@@ -52,19 +54,34 @@ final class PeerProgress extends AbstractMap<Integer, Long> {
     return of(more);
   }
 
+  /** The {@code chosenUpTo} of a peer; -1 if it was not heard of. */
+  public long upToAt(int node) {
+    int at = Arrays.binarySearch(nodes, node);
+    return at < 0 ? -1 : chosenUpTo.get(at);
+  }
+
   /** The highest instance of any peer; 0 without peers. */
-  long highest() {
+  public long highest() {
     long highest = 0;
-    for (long instance : chosenUpTo) {
-      highest = Math.max(highest, instance);
+    for (int i = 0; i < nodes.length; i++) {
+      highest = Math.max(highest, chosenUpTo.get(i));
     }
     return highest;
   }
 
+  /** The number of peers that lack an instance. */
+  public int countBelow(long instance) {
+    int count = 0;
+    for (int i = 0; i < nodes.length; i++) {
+      count += chosenUpTo.get(i) < instance ? 1 : 0;
+    }
+    return count;
+  }
+
   @Override
   public @Nullable Long get(@Nullable Object node) {
-    int at = node instanceof Integer id ? Arrays.binarySearch(nodes, id) : -1;
-    return at < 0 ? null : chosenUpTo[at];
+    long known = node instanceof Integer id ? upToAt(id) : -1;
+    return known < 0 ? null : known;
   }
 
   @Override
@@ -81,7 +98,7 @@ final class PeerProgress extends AbstractMap<Integer, Long> {
   public Set<Map.Entry<Integer, Long>> entrySet() {
     Set<Map.Entry<Integer, Long>> entries = new LinkedHashSet<>();
     for (int i = 0; i < nodes.length; i++) {
-      entries.add(Map.entry(nodes[i], chosenUpTo[i]));
+      entries.add(Map.entry(nodes[i], chosenUpTo.get(i)));
     }
     return Collections.unmodifiableSet(entries);
   }

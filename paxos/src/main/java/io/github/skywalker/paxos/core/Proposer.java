@@ -396,6 +396,11 @@ final class Proposer {
     leaseMonitor.confirm(ballot, voters, now);
   }
 
+  /** See {@link LeaseMonitor#isWaiting}. */
+  boolean awaitsLease() {
+    return leaseMonitor.isWaiting();
+  }
+
   /** See {@link LeaseMonitor#reported}. */
   void peerReported(long now) {
     leaseMonitor.reported(ballot, voters, now);

@@ -358,6 +358,31 @@ public final class Replica {
   }
 
   /**
+   * Takes the progress of a known peer without a step, if the step would only store the number.
+   *
+   * @return false if the replica needs a step with {@link Event.PeerChosen}
+   */
+  public boolean notePeer(int node, long chosenUpTo) {
+    boolean isNoEvent =
+        isSteady()
+            && chosenUpTo <= instances.chosenUpTo()
+            && learner.peers().upToAt(node) >= 0
+            && !disagreement.isOutvoted(node);
+    if (isNoEvent) {
+      learner.note(node, chosenUpTo);
+    }
+    return isNoEvent;
+  }
+
+  /** Whether the replica runs, and waits for no value, lease or answer to a disagreement. */
+  public boolean isSteady() {
+    return haltReason == null
+        && learner.isIdle()
+        && !proposer.awaitsLease()
+        && !disagreement.isOpen();
+  }
+
+  /**
    * Ends every step: contends, proposes, confirms reads and sends requests to the leader, as far as
    * the new state allows it.
    */
@@ -789,8 +814,8 @@ public final class Replica {
     return learner.notVoting();
   }
 
-  /** The {@code chosenUpTo} of each peer, as far as this node knows, by node id; never changed. */
-  public Map<Integer, Long> peers() {
+  /** The {@code chosenUpTo} of each peer, as far as this node knows, by node id. */
+  public PeerProgress peers() {
     return learner.peers();
   }
 

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.checkpoint.CheckpointPins;
@@ -19,6 +20,7 @@ import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.Situation;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +83,7 @@ public final class Group {
    *
    * @param kept the checkpoints of the group; null if the node keeps its data in memory only
    * @param skips the skipped commands that the replica has stored
-   * @param onProgress lets the next heartbeat report the group
+   * @param onNews lets the next heartbeat report the group
    */
   Group(
       GroupOptions options,
@@ -89,7 +92,7 @@ public final class Group {
       Skips skips,
       DisputeState dispute,
       NodeServices services,
-      Consumer<Group> onProgress) {
+      BiConsumer<Group, HeartbeatState.News> onNews) {
     NodeResources resources = services.resources();
     LogStore store = resources.storage().log();
     int id = options.id();
@@ -99,8 +102,9 @@ public final class Group {
     Runnable announce =
         () -> {
           context.progressed().run();
-          onProgress.accept(this);
+          onNews.accept(this, HeartbeatState.News.STATE);
         };
+    Runnable advance = () -> onNews.accept(this, HeartbeatState.News.PROGRESS);
     Supplier<GroupView> view = this::view;
     Consumer<Event> post = this::post;
     Consumer<IOException> logFailed = this::logFailed;
@@ -150,7 +154,7 @@ public final class Group {
             services.limits().results(),
             applier,
             () -> resources.loops().ofQueries(id),
-            announce, // The node watches only the groups that it has announced.
+            advance, // The node watches only the groups with news.
             this::step);
     this.checkpointing =
         kept == null
@@ -179,7 +183,8 @@ public final class Group {
             reads,
             survey,
             checkpointing,
-            announce);
+            announce,
+            advance);
     this.copies = new GroupCopies(parts);
     this.transfers = new MasterTransfers(context, status, copies, post);
     this.watch = new ApplicationWatch(parts, copies, transfers);
@@ -436,6 +441,19 @@ public final class Group {
    */
   public void announce() {
     parts.announce().run();
+  }
+
+  /**
+   * Whether the values since the last heartbeat concern the controllers of the node: the machines
+   * lag behind them, their time is ahead of the clock, they may have changed events or messages, or
+   * a witness keeps them.
+   */
+  public boolean hasNotableProgress(long wallMillis) {
+    GroupView now = view();
+    return applier.appliedUpTo() < now.chosenUpTo()
+        || Timestamp.millis(now.time()) - wallMillis > WallClocks.MAX_STEP_MILLIS
+        || applier.feed().isUsed()
+        || isWitness();
   }
 
   /** See {@link ApplicationWatch#watch}. */

@@ -76,6 +76,10 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   /** Whether the group has returned to this node, and does not vote yet. */
   private boolean returns;
 
+  /* The results of the last checkThresholds. */
+  private boolean isSteady;
+  private int laggingPeers;
+
   /**
    * Creates the loop of a group that does not take part yet.
    *
@@ -106,8 +110,10 @@ public final class GroupLoop implements PeerEvents.Subscriber {
             services.peers().network(),
             (answer, to) -> services.peers().catchUp().serve(parts.source(), to, answer),
             () -> parts.life().view().dispute().decision(),
-            loop,
-            clock,
+            services
+                .peers()
+                .announcers()
+                .get(services.resources().loops().indexOfGroup(options.id())),
             trace);
   }
 
@@ -267,6 +273,15 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     }
   }
 
+  /** Takes the report of a peer that tells only its progress. That needs no step as a rule. */
+  public void peerAdvanced(Event.PeerChosen report) {
+    if (early == null && replica.notePeer(report.node(), report.chosenUpTo())) {
+      checkThresholds();
+    } else {
+      step(report);
+    }
+  }
+
   /** Proposes everything that users have proposed since the last call. */
   void takeProposals() {
     step(new Event.Propose(proposals.drain()));
@@ -351,11 +366,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     if (trace != null) {
       trace.stepped(event, ready);
     }
-    Phase before = view().phase();
     publish(); // Before the answers, so that their receivers see the change.
-    if (view().phase() == Phase.PREPARING && before != Phase.PREPARING) {
-      services.resources().observer().preparing(options.id(), view().promised().round());
-    }
     sender.send(ready);
     if (!ready.probes
         .isEmpty()) { // The answer to a forwarded entry or a read also takes a round trip between
@@ -389,13 +400,44 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     }
   }
 
-  /** Takes a new view, and tells the life if the replica has begun or ceased to vote. */
-  @SuppressWarnings("ReferenceEquality") // A membership is replaced only when it changes.
+  /** Lets other threads see the state of the replica. */
   private void publish() {
-    GroupView before = view();
-    GroupView now = GroupView.of(replica);
+    GroupView present = view();
+    if (present.describes(replica)) {
+      present.follow(replica);
+      proposals.viewChanged(present);
+      checkThresholds();
+    } else {
+      changeView(present, new GroupView(replica));
+    }
+  }
+
+  /** Tells the controllers of the node if the replica waits, or a peer begins or ceases to lag. */
+  private void checkThresholds() {
+    boolean wasSteady = isSteady;
+    int lagged = laggingPeers;
+    isSteady = replica.isSteady();
+    laggingPeers = replica.peers().countBelow(replica.chosenUpTo() - Replica.NEAR_INSTANCES);
+    if (!isSteady || !wasSteady || laggingPeers != lagged) {
+      services.resources().changes().progressed(options.id());
+    }
+  }
+
+  /** Tells the node of another role or membership, and the life of a change of the vote. */
+  @NotInlined
+  @SuppressWarnings("ReferenceEquality") // A membership is replaced only when it changes.
+  private void changeView(GroupView before, GroupView now) {
     status.setView(now);
-    proposals.viewChanged(before, now);
+    proposals.viewChanged(now);
+    checkThresholds();
+    if (now.phase() == Phase.PREPARING && before.phase() != Phase.PREPARING) {
+      services.resources().observer().preparing(options.id(), now.promised().round());
+    }
+    if (now.founding() != before.founding()
+        || now.membership() != before.membership()
+        || now.versions() != before.versions()) {
+      announce.run();
+    }
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
         || now.membership() != before.membership()

@@ -32,7 +32,7 @@ import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,13 +65,12 @@ public final class GroupOpener {
   private final NodeStorage storage;
   private final LongSupplier tailShare;
   private final NodeServices services;
-  private final Consumer<Group> onProgress;
+  private final BiConsumer<Group, HeartbeatState.News> onNews;
 
-  /**
-   * Creates an opener whose group calls {@code onProgress} when the next heartbeat must report it.
-   */
-  public GroupOpener(GroupOptions group, NodeServices services, Consumer<Group> onProgress) {
-    this.onProgress = onProgress;
+  /** Creates an opener whose group calls {@code onNews} when the next heartbeat must report it. */
+  public GroupOpener(
+      GroupOptions group, NodeServices services, BiConsumer<Group, HeartbeatState.News> onNews) {
+    this.onNews = onNews;
     this.group = group;
     this.node = services.resources().options();
     this.storage = services.resources().storage();
@@ -157,7 +156,7 @@ public final class GroupOpener {
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
     DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
-    Group opened = new Group(group, replica, kept, skips, dispute, services, onProgress);
+    Group opened = new Group(group, replica, kept, skips, dispute, services, onNews);
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
       boolean isTrusted = !kept.markers().isLoading() && !kept.markers().isDamaged() && !returns;

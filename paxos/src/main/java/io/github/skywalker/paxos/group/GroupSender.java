@@ -1,7 +1,9 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.AnnouncementCodec.Announcement;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Message;
@@ -9,10 +11,8 @@ import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.RunLoop;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -30,39 +30,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupSender {
 
-  /**
-   * The longest delay of an announcement. Timers fire at multiples of this time, so that all groups
-   * share one wake-up.
-   */
-  static final long MAX_HOLD_NANOS = 5_000_000;
-
   private final int group;
   private final Network network;
   private final ObjIntConsumer<Message.Learned> catchUp;
   private final Supplier<Decision> decision;
-  private final RunLoop loop;
-  private final Clock clock;
+  private final Announcer announcer;
   private final @Nullable MessageTrace trace;
 
-  /** One announcement to each other member; empty if none is held back. */
-  private List<Ready.Send> held = Collections.emptyList();
+  /* The last announcement that was held back, with its receivers. Only the count changes often. */
+  private Ballot heldBallot = Ballot.ZERO;
+  private int[] heldFor = {};
+  private long heldUpTo;
 
-  private boolean hasTimer;
+  /** Whether that announcement is neither sent nor replaced. */
+  private boolean isHeld;
+
+  /** Whether the announcer will call {@link #release}. */
+  private boolean isListed;
 
   GroupSender(
       int group,
       Network network,
       ObjIntConsumer<Message.Learned> catchUp,
       Supplier<Decision> decision,
-      RunLoop loop,
-      Clock clock,
+      Announcer announcer,
       @Nullable MessageTrace trace) {
     this.group = group;
     this.network = network;
     this.catchUp = catchUp;
     this.decision = decision;
-    this.loop = loop;
-    this.clock = clock;
+    this.announcer = announcer;
     this.trace = trace;
   }
 
@@ -74,11 +71,20 @@ final class GroupSender {
       return;
     }
     releaseBefore(step.sends);
-    held = step.sends;
-    if (!hasTimer) {
-      hasTimer = true;
-      long now = clock.nanos();
-      loop.at(now + MAX_HOLD_NANOS - Math.floorMod(now, MAX_HOLD_NANOS), this::timerFired);
+    hold(step.sends);
+  }
+
+  private void hold(List<Ready.Send> sends) {
+    Message.Chosen chosen = (Message.Chosen) sends.get(0).message();
+    if (sends.size() != heldFor.length || !replace(sends)) {
+      heldBallot = chosen.ballot();
+      heldFor = sends.stream().mapToInt(Ready.Send::to).toArray();
+    }
+    heldUpTo = chosen.upTo();
+    isHeld = true;
+    if (!isListed) {
+      isListed = true;
+      announcer.add(this);
     }
   }
 
@@ -96,7 +102,8 @@ final class GroupSender {
       return false;
     }
     for (Ready.Send send : step.sends) {
-      if (!(send.message() instanceof Message.Chosen)) {
+      if (!(send.message() instanceof Message.Chosen chosen)
+          || !chosen.equals(step.sends.get(0).message())) {
         return false;
       }
     }
@@ -108,33 +115,48 @@ final class GroupSender {
     return true;
   }
 
-  private void timerFired() {
-    hasTimer = false;
-    releaseBefore(Collections.emptyList());
-  }
-
-  /** Sends the held announcements, unless the next messages replace all of them. */
-  private void releaseBefore(List<Ready.Send> next) {
-    List<Ready.Send> announcements = held;
-    held = Collections.emptyList();
-    for (int i = 0; i < announcements.size(); i++) {
-      if (i >= next.size() || !replaces(next.get(i), announcements.get(i))) {
-        transmit(announcements);
-        return;
+  /** Passes on the held announcement for each of its receivers, if there still is one. */
+  void release(ObjIntConsumer<Announcement> out) {
+    isListed = false;
+    if (isHeld) {
+      isHeld = false;
+      Announcement announcement = new Announcement(group, new Message.Chosen(heldBallot, heldUpTo));
+      if (trace != null) {
+        trace.sent(heldSends());
+      }
+      for (int peer : heldFor) {
+        out.accept(announcement, peer);
       }
     }
   }
 
-  /**
-   * Returns whether a later message makes an announcement unnecessary. A later message of the same
-   * ballot carries at least the same count.
-   */
-  private static boolean replaces(Ready.Send later, Ready.Send earlier) {
-    var ballot = ((Message.Chosen) earlier.message()).ballot();
-    return later.to() == earlier.to()
-        && ((later.message() instanceof Message.Accept accept && accept.ballot().equals(ballot))
-            || (later.message() instanceof Message.Chosen chosen
-                && chosen.ballot().equals(ballot)));
+  private List<Ready.Send> heldSends() {
+    Message chosen = new Message.Chosen(heldBallot, heldUpTo);
+    return Arrays.stream(heldFor).mapToObj(peer -> new Ready.Send(peer, chosen)).toList();
+  }
+
+  /** Sends the held announcement, unless the next messages replace it for all its receivers. */
+  private void releaseBefore(List<Ready.Send> next) {
+    if (isHeld) {
+      isHeld = false;
+      if (next.size() < heldFor.length || !replace(next)) {
+        transmit(heldSends());
+      }
+    }
+  }
+
+  /** A later Accept or Chosen of the same ballot carries at least the same count. */
+  private boolean replace(List<Ready.Send> next) {
+    for (int i = 0; i < heldFor.length; i++) {
+      Message later = next.get(i).message();
+      boolean hasCount =
+          (later instanceof Message.Accept accept && accept.ballot().equals(heldBallot))
+              || (later instanceof Message.Chosen chosen && chosen.ballot().equals(heldBallot));
+      if (next.get(i).to() != heldFor[i] || !hasCount) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The receiver learns of the last decision before it acts on the message. Rule H10. */

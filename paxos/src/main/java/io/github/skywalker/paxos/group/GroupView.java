@@ -5,107 +5,217 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.paxos.core.PeerProgress;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Participation;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable snapshot of a group's replica, for threads other than the group loop.
+ * The state of a group's replica, for threads other than the group loop. The roles and the members
+ * in a view never change: another role or membership causes another view. Its numbers follow the
+ * replica until then, so an ordinary step creates no view.
  *
- * @param masterBallot the ballot of the master entry that was executed last
- * @param prepared the ballot in which this node is prepared; zero if there is none
- * @param promised the highest ballot that this node has promised
- * @param released whether the owner of the promised ballot has released it
- * @param time the time of the group; 0 if it has none (Rule T1)
- * @param versions the versions that the machines have reached (Rule U1)
- * @param openInstances the instances that are proposed here and not known to be chosen
- * @param pendingProposals the proposals of this node that are neither executed nor cancelled
- * @param peers for each node that was heard of, the highest instance that it is known to have
- *     learned
- * @param notVoting the peers that do not vote in the group
- * @param fastPeers the boot count of each peer that has fast failover in the group
- * @param dispute describes a different chosen value of another node (Rule V2); null if there is
- *     none
- * @param haltReason the reason why this node has halted the group or does not vote in it; null if
- *     it votes
+ * <p>Thread: any, unless a method says otherwise.
  */
-public record GroupView(
-    Phase phase,
-    Membership founding,
-    Membership membership,
-    Optional<Master> master,
-    Ballot masterBallot,
-    Ballot prepared,
-    Ballot promised,
-    boolean released,
-    long chosenUpTo,
-    long time,
-    MachineVersions versions,
-    int openInstances,
-    int pendingProposals,
-    Map<Integer, Long> peers,
-    Set<Integer> notVoting,
-    Map<Integer, Integer> fastPeers,
-    @Nullable String dispute,
-    @Nullable String haltReason) {
+public final class GroupView {
+  private final Phase phase;
+  private final Membership founding;
+  private final int foundersHash;
+  private final Membership membership;
+  private final @Nullable Master master;
+  private final Ballot masterBallot;
+  private final Ballot prepared;
+  private final Ballot promised;
+  private final boolean released;
+  private final boolean leads;
+  private final MachineVersions versions;
+  private final PeerProgress peers;
+  private final Set<Integer> notVoting;
 
-  /** Takes a snapshot. Thread: group loop. */
-  static GroupView of(Replica replica) {
-    return new GroupView(
-        replica.phase(),
-        replica.state().founding(),
-        replica.state().membership(),
-        Optional.ofNullable(replica.state().master()),
-        replica.state().masterBallot(),
-        replica.prepared(),
-        replica.promised(),
-        replica.isReleased(),
-        replica.chosenUpTo(),
-        replica.state().time(),
-        replica.state().versions(),
-        replica.openInstances(),
-        replica.pendingProposals(),
-        replica.peers(),
-        replica.notVoting(),
-        replica.fastPeers(),
-        replica.dispute(),
-        haltReason(replica));
+  /** The boot count of each peer that has fast failover in the group. */
+  private final Map<Integer, Integer> fastPeers;
+
+  private final @Nullable String dispute;
+  private final @Nullable String haltReason;
+
+  private volatile long chosenUpTo;
+  private volatile long time;
+  private volatile int openInstances;
+  private volatile int pendingProposals;
+
+  /** Takes the present state of a replica. Thread: group loop. */
+  GroupView(Replica replica) {
+    BuiltInState state = replica.state();
+    this.phase = replica.phase();
+    this.founding = state.founding();
+    this.foundersHash = hashOf(founding);
+    this.membership = state.membership();
+    this.master = state.master();
+    this.masterBallot = state.masterBallot();
+    this.prepared = replica.prepared();
+    this.promised = replica.promised();
+    this.released = replica.isReleased();
+    this.leads = !prepared.isZero() && prepared.equals(masterBallot);
+    this.versions = state.versions();
+    this.peers = replica.peers();
+    this.notVoting = replica.notVoting();
+    this.fastPeers = replica.fastPeers();
+    this.dispute = replica.dispute();
+    this.haltReason = haltReasonOf(replica);
+    follow(replica);
   }
 
-  private static @Nullable String haltReason(Replica replica) {
+  /** Creates the state as users see it if the machines have stopped. Its numbers do not change. */
+  GroupView(GroupView core, String haltReason) {
+    this.phase = Phase.HALTED;
+    this.founding = core.founding;
+    this.foundersHash = core.foundersHash;
+    this.membership = core.membership;
+    this.master = core.master;
+    this.masterBallot = core.masterBallot;
+    this.prepared = Ballot.ZERO;
+    this.promised = core.promised;
+    this.released = core.released;
+    this.leads = false;
+    this.versions = core.versions;
+    this.peers = core.peers;
+    this.notVoting = core.notVoting;
+    this.fastPeers = core.fastPeers;
+    this.dispute = core.dispute;
+    this.haltReason = haltReason;
+    this.time = core.time;
+    this.chosenUpTo = core.chosenUpTo;
+    this.openInstances = core.openInstances;
+    this.pendingProposals = core.pendingProposals;
+  }
+
+  private static @Nullable String haltReasonOf(Replica replica) {
     if (replica.haltReason() != null) {
       return replica.haltReason();
     }
     return replica.damage() != null ? replica.damage() : replica.stall();
   }
 
-  /** Returns this state as users see it if the machines have stopped. */
-  GroupView halted(String reason) {
-    return new GroupView(
-        Phase.HALTED,
-        founding,
-        membership,
-        master,
-        masterBallot,
-        Ballot.ZERO,
-        promised,
-        released,
-        chosenUpTo,
-        time,
-        versions,
-        openInstances,
-        pendingProposals,
-        peers,
-        notVoting,
-        fastPeers,
-        dispute,
-        reason);
+  /** Whether the replica differs from this view in its numbers at most. Thread: group loop. */
+  @SuppressWarnings("ReferenceEquality") // The replica replaces these objects when they change.
+  boolean describes(Replica replica) {
+    BuiltInState state = replica.state();
+    return phase == replica.phase()
+        && founding == state.founding()
+        && membership == state.membership()
+        && master == state.master()
+        && masterBallot == state.masterBallot()
+        && versions == state.versions()
+        && prepared == replica.prepared()
+        && promised == replica.promised()
+        && released == replica.isReleased()
+        && peers == replica.peers()
+        && notVoting == replica.notVoting()
+        && fastPeers == replica.fastPeers()
+        && Objects.equals(dispute, replica.dispute())
+        && Objects.equals(haltReason, haltReasonOf(replica));
+  }
+
+  /** Takes the numbers of the replica. Thread: group loop. */
+  void follow(Replica replica) {
+    if (chosenUpTo != replica.chosenUpTo()) {
+      chosenUpTo = replica.chosenUpTo(); // Before the time: see isContradictedBy.
+      time = replica.state().time();
+    }
+    if (openInstances != replica.openInstances()) {
+      openInstances = replica.openInstances();
+    }
+    if (pendingProposals != replica.pendingProposals()) {
+      pendingProposals = replica.pendingProposals();
+    }
+  }
+
+  public Phase phase() {
+    return phase;
+  }
+
+  public Membership founding() {
+    return founding;
+  }
+
+  public Membership membership() {
+    return membership;
+  }
+
+  public Optional<Master> master() {
+    return Optional.ofNullable(master);
+  }
+
+  /** The ballot of the master entry that was executed last. */
+  public Ballot masterBallot() {
+    return masterBallot;
+  }
+
+  /** The ballot in which this node is prepared; zero if there is none. */
+  public Ballot prepared() {
+    return prepared;
+  }
+
+  /** The highest ballot that this node has promised. */
+  public Ballot promised() {
+    return promised;
+  }
+
+  /** Whether the owner of the promised ballot has released it. */
+  public boolean released() {
+    return released;
+  }
+
+  public long chosenUpTo() {
+    return chosenUpTo;
+  }
+
+  /** The time of the group; 0 if it has none (Rule T1). */
+  public long time() {
+    return time;
+  }
+
+  /** The versions that the machines have reached (Rule U1). */
+  public MachineVersions versions() {
+    return versions;
+  }
+
+  /** The instances that are proposed here and not known to be chosen. */
+  public int openInstances() {
+    return openInstances;
+  }
+
+  /** The proposals of this node that are neither executed nor cancelled. */
+  public int pendingProposals() {
+    return pendingProposals;
+  }
+
+  /** For each node that was heard of, the highest instance that it is known to have learned. */
+  public Map<Integer, Long> peers() {
+    return peers;
+  }
+
+  /** The peers that do not vote in the group. */
+  public Set<Integer> notVoting() {
+    return notVoting;
+  }
+
+  /** Describes a different chosen value of another node (Rule V2); null if there is none. */
+  public @Nullable String dispute() {
+    return dispute;
+  }
+
+  /** The reason why this node has halted the group or does not vote in it; null if it votes. */
+  public @Nullable String haltReason() {
+    return haltReason;
   }
 
   /** Returns whether values of the group have a time. */
@@ -115,16 +225,12 @@ public record GroupView(
 
   /** Returns the highest instance that any node is known to have learned. */
   public long newestKnown() {
-    long newest = chosenUpTo;
-    for (long peer : peers.values()) {
-      newest = Math.max(newest, peer);
-    }
-    return newest;
+    return Math.max(chosenUpTo, peers.highest());
   }
 
   /** Returns a hash of the ids of the founding members; 0 if they are unknown. */
   public int foundersHash() {
-    return hashOf(founding);
+    return foundersHash;
   }
 
   /** Returns the {@link #foundersHash} of a group with this founding membership. */
@@ -147,14 +253,16 @@ public record GroupView(
    * of this node.
    */
   boolean isContradictedBy(GroupImage later) {
-    if (later.instance() < chosenUpTo) {
+    long ownTime = time; // First, so that it is not of a later instance than the next number.
+    long own = chosenUpTo;
+    if (later.instance() < own) {
       return false;
     }
-    if (later.time() < time || !later.versions().covers(versions)) {
+    if (later.time() < ownTime || !later.versions().covers(versions)) {
       return true;
     }
     Master theirs = later.master();
-    boolean hasLaterMaster = theirs != null && theirs.version() > chosenUpTo;
+    boolean hasLaterMaster = theirs != null && theirs.version() > own;
     return hasLaterMaster
         ? !later.masterBallot().above(masterBallot)
         : !later.masterBallot().equals(masterBallot);
@@ -170,7 +278,7 @@ public record GroupView(
 
   /** Returns whether this node is master according to the log, with or without a live lease. */
   public boolean leads() {
-    return !prepared.isZero() && prepared.equals(masterBallot);
+    return leads;
   }
 
   /** Returns whether this node is prepared in a ballot, or contends for one. */
@@ -200,12 +308,12 @@ public record GroupView(
     return version > 0
         && !membership.contains(node)
         && chosenUpTo <= version
-        && peers.values().stream().noneMatch(chosen -> chosen > version);
+        && peers.highest() <= version;
   }
 
   /**
-   * Returns whether a heartbeat contains new information about the group. The replica is stepped
-   * only in that case, since one heartbeat can name thousands of groups.
+   * Returns whether a heartbeat tells more than that a peer has learned values of this replica. The
+   * replica is stepped only in that case, since one heartbeat can name thousands of groups.
    *
    * @param boot the boot count of the peer
    * @param mark the progress of the peer in this group
@@ -218,7 +326,11 @@ public record GroupView(
     if (mark.participation() == Participation.ENDED) {
       return dispute != null || (!released && promised.node() == peer && promised.boot() == boot);
     }
-    long known = peers.getOrDefault(peer, Long.MIN_VALUE);
-    return known < mark.chosenUpTo() || chosenUpTo < mark.chosenUpTo();
+    return peers.upToAt(peer) < 0 || chosenUpTo < mark.chosenUpTo();
+  }
+
+  /** Returns whether the replica knows that a peer has learned an instance. */
+  public boolean knowsProgress(int peer, long instance) {
+    return peers.upToAt(peer) >= instance;
   }
 }

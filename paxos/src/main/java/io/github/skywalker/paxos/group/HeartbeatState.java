@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Whether the next heartbeat must report a group, and which peers have another group with its id.
@@ -10,7 +10,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class HeartbeatState {
 
-  private final AtomicBoolean changed = new AtomicBoolean();
+  /** What the next heartbeat must tell. Each kind includes the ones before it. */
+  public enum News {
+    NONE,
+    /** The replica may have learned or stored further values, or has got a read. */
+    PROGRESS,
+    /** Any other part of its report may have changed. */
+    STATE
+  }
+
+  private static final News[] KINDS = News.values();
+
+  private final AtomicInteger news = new AtomicInteger();
 
   /** The peers whose group with this id has other founding members; never changed, but replaced. */
   private volatile Set<Integer> strangers = Set.of();
@@ -36,15 +47,17 @@ public final class HeartbeatState {
     return !known.isEmpty() && known.contains(peer);
   }
 
-  /**
-   * Notes that the next heartbeat must report this group; returns false if that was noted before.
-   */
-  public boolean markChanged() {
-    return !changed.get() && changed.compareAndSet(false, true);
+  /** Notes news for the next heartbeat. Returns true if there was none before. */
+  public boolean add(News kind) {
+    return news.get() < kind.ordinal() && news.getAndAccumulate(kind.ordinal(), Math::max) == 0;
   }
 
-  /** Called when a heartbeat reports this group. */
-  public void clearChanged() {
-    changed.set(false);
+  /** Returns the news since the last call. Thread: heartbeat loop. */
+  public News take() {
+    return KINDS[news.getAndSet(0)];
+  }
+
+  public boolean hasNews() {
+    return news.get() != 0;
   }
 }

@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.RequestBounds;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -73,6 +74,7 @@ public record NodeServices(
    * @param catchUp sends chosen values to nodes that lack them
    * @param checkpoints sends checkpoints to other nodes, and fetches theirs
    * @param comparison compares the states of machines with those of other nodes
+   * @param announcers one for each group loop
    */
   public record Peers(
       Network network,
@@ -86,7 +88,8 @@ public record NodeServices(
       PeerVersions versions,
       PeerCopies copies,
       WitnessRetention witnessLog,
-      PeerEvents events) {}
+      PeerEvents events,
+      List<Announcer> announcers) {}
 
   /**
    * The bounds of all groups together.

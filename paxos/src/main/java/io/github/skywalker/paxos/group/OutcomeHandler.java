@@ -128,7 +128,10 @@ final class OutcomeHandler implements Outcome.Handler {
       checkpoints.decided(outcome.instance(), value.bytes().length);
     }
     observer.decided(options.id(), outcome.instance(), outcome.verdicts().size());
-    parts.announce().run();
+    parts.advance().run();
+    if (applier.feed().isUsed()) {
+      parts.context().progressed().run(); // The statistics show events and messages at once.
+    }
   }
 
   private void learn(Skips decisions, long addedUpTo) {

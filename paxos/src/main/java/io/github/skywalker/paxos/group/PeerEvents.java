@@ -117,6 +117,11 @@ public final class PeerEvents {
     begin(() -> steps.forEach((group, step) -> reports.put(new Report(group, peer), step)));
   }
 
+  /** Whether reports wait for a later slice. */
+  public synchronized boolean hasReports() {
+    return !reports.isEmpty();
+  }
+
   private void add(Cause cause) {
     begin(() -> waiting.add(cause));
   }

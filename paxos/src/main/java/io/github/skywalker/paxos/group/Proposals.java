@@ -76,6 +76,9 @@ public final class Proposals {
   private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
+  /** What the last view has shown. Thread: group loop. */
+  private boolean hasManyUnexecuted;
+
   private final EndedSessions endedSessions = new EndedSessions();
 
   /** Null until a caller waits for room. */
@@ -115,8 +118,10 @@ public final class Proposals {
   }
 
   /** Offers the room of proposals that have timed out, which no callback does. */
-  void viewChanged(GroupView before, GroupView now) {
-    if (check.hasManyUnexecuted(before) && !check.hasManyUnexecuted(now)) {
+  void viewChanged(GroupView now) {
+    boolean hadMany = hasManyUnexecuted;
+    hasManyUnexecuted = check.hasManyUnexecuted(now);
+    if (hadMany && !hasManyUnexecuted) {
       offerRoom();
     }
   }

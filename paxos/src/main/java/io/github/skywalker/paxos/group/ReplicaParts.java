@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * part. They reach the core only through events.
  *
  * @param checkpointing null if the node keeps its data in memory only
- * @param announce tells the peers, with the next heartbeat, the progress and the vote
+ * @param announce tells the peers, with the next heartbeat, the state of the replica
+ * @param advance tells them only its progress
  */
 record ReplicaParts(
     GroupContext context,
@@ -27,7 +28,8 @@ record ReplicaParts(
     GroupReads reads,
     ReplicaSurvey survey,
     @Nullable GroupCheckpointing checkpointing,
-    Runnable announce) {
+    Runnable announce,
+    Runnable advance) {
 
   int id() {
     return context.options().id();

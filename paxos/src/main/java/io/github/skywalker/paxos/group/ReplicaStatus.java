@@ -28,7 +28,7 @@ final class ReplicaStatus {
     this.grants = grants;
     this.clock = clock;
     this.life = life;
-    this.view = GroupView.of(replica);
+    this.view = new GroupView(replica);
   }
 
   /** The state of the core after its last step. */
@@ -46,7 +46,7 @@ final class ReplicaStatus {
     LifeView now = life.view();
     return !now.isStopped() || core.phase() == GroupReport.Phase.HALTED
         ? core
-        : core.halted(String.valueOf(now.reason()));
+        : new GroupView(core, String.valueOf(now.reason()));
   }
 
   /** The members, by their roles. */

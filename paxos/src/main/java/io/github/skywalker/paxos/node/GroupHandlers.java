@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node;
 
 import com.google.common.util.concurrent.Runnables;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.codec.AnnouncementCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.codec.Phase2Codec;
@@ -63,6 +64,7 @@ final class GroupHandlers {
 
     held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);
+    held.handle(this::announced, MessageCase.ANNOUNCEMENTS);
     handle(this::toReplica, ofReplicas());
     handle(
         (group, node, message) -> toTransfers(transfers, group, node, message),
@@ -140,6 +142,15 @@ final class GroupHandlers {
     }
     step(group, node, decoded.message(), Mailbox.cost(length), Runnables.doNothing());
     return true;
+  }
+
+  private void announced(int node, int boot, Envelope message) throws MalformedMessageException {
+    for (var each : AnnouncementCodec.read(node, message.getAnnouncements())) {
+      Group group = groups.get(each.group());
+      if (group != null && !group.heartbeats().isStranger(node)) {
+        step(group, node, each.chosen(), Mailbox.cost(0), Runnables.doNothing());
+      }
+    }
   }
 
   private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
+import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +62,7 @@ public final class GroupRegistry {
   private final NodePeers peers;
   private final Map<Integer, Group> open;
   private final ReplicaCheck replicaCheck;
-  private final Consumer<Group> onProgress;
+  private final BiConsumer<Group, HeartbeatState.News> onNews;
   private final AtomicInteger groupsAtLastShrink = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -75,8 +77,8 @@ public final class GroupRegistry {
       NodePeers peers,
       Map<Integer, Group> open,
       ReplicaCheck replicaCheck,
-      Consumer<Group> onProgress) {
-    this.onProgress = onProgress;
+      BiConsumer<Group, HeartbeatState.News> onNews) {
+    this.onNews = onNews;
     this.services = services;
     this.resources = services.resources();
     this.options = resources.options();
@@ -141,7 +143,7 @@ public final class GroupRegistry {
 
   GroupOpener opener(GroupOptions group) {
     boolean isCatalog = options.managed().isPresent() && group.id() == Catalog.GROUP;
-    return new GroupOpener(group, isCatalog ? services.withOwnQuotas(group) : services, onProgress);
+    return new GroupOpener(group, isCatalog ? services.withOwnQuotas(group) : services, onNews);
   }
 
   /**

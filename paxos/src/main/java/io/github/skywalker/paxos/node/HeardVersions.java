@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node;
 
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.PeerVersions;
 import io.github.skywalker.paxos.peers.Grants;
@@ -27,7 +28,7 @@ record HeardVersions(PeerGroups peers, Grants grants, Clock clock, NodeDirectory
   @Override
   public @Nullable Reported find(int node, int group) {
     // A node that was away may have returned with another release.
-    PeerGroups.Hosted hosted = isUp(node) && peers.isCurrent(node) ? peers.find(node, group) : null;
+    HostedReplica hosted = isUp(node) && peers.isCurrent(node) ? peers.find(node, group) : null;
     return hosted == null
         ? null
         : new Reported(hosted.versions(), hosted.participation(), hosted.founders());

@@ -9,17 +9,21 @@ import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.cluster.PeerDirectory;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.controllers.masters.TieBreaker;
 import io.github.skywalker.paxos.controllers.versions.VersionRaiser;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.FastFailover;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupLoop;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -28,11 +32,14 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -65,6 +72,8 @@ final class HeartbeatLoop {
   private final PeerGroups peerGroups;
   private final NodePeers peers;
   private final LogStore log;
+  private final NodeDirectory directory;
+  private final ChangedGroups changes;
   private final Runnable onBeat;
   private final BooleanSupplier cannotOpen;
   private final FetchProgress fetched;
@@ -81,6 +90,9 @@ final class HeartbeatLoop {
 
   /** The groups whose machines or callbacks may be running. Only these are watched. */
   private final Set<Group> busy = new LinkedHashSet<>();
+
+  /** The groups with news since the last heartbeat, which are not watched yet. */
+  private final List<Group> fresh = new ArrayList<>();
 
   /** Fires when the next grant ends; null if no grant runs. */
   private RunLoop.@Nullable Timer lapse;
@@ -124,12 +136,16 @@ final class HeartbeatLoop {
     this.loop = loops.ofHeartbeats();
     this.clock = resources.clock();
     this.log = resources.storage().log();
+    this.directory = resources.storage().directory();
+    this.changes = resources.changes();
     this.groups = groups;
     this.onBeat = onBeat;
     this.cannotOpen = cannotOpen;
     this.fetched = fetched;
     this.raiser = new VersionRaiser(resources.nodeId(), groups);
-    resources.changes().onForget(isGone -> loop.execute(() -> heartbeats.forgetEnded(isGone)));
+    resources
+        .changes()
+        .onForget(isGone -> loop.execute(() -> heartbeats.groups().forgetEnded(isGone)));
   }
 
   /** Starts to send heartbeats. Thread: any. */
@@ -174,12 +190,9 @@ final class HeartbeatLoop {
     heartbeats.beat(clock.nanos()).forEach((node, beat) -> send(node, beat));
   }
 
-  /**
-   * Tells the peers with the next heartbeat that a group has made progress, or that this node has
-   * begun or ceased to vote in it. Thread: any.
-   */
-  void progressed(Group group) {
-    if (group.heartbeats().markChanged()) {
+  /** Lets the next heartbeat tell the progress or the state of a group. Thread: any. */
+  void report(Group group, HeartbeatState.News news) {
+    if (group.heartbeats().add(news)) {
       changed.add(group);
     }
   }
@@ -207,8 +220,18 @@ final class HeartbeatLoop {
     raiser.check();
     hints.beat();
     tieBreaker.beat();
-    busy.removeIf(group -> !group.watch());
+    watchGroups();
     peerDirectory.askForLost(clock.nanos());
+  }
+
+  private void watchGroups() {
+    busy.removeIf(group -> !group.watch());
+    for (Group group : fresh) {
+      if ((busy.isEmpty() || !busy.contains(group)) && group.watch()) {
+        busy.add(group);
+      }
+    }
+    fresh.clear();
   }
 
   private void beatLater() {
@@ -263,26 +286,41 @@ final class HeartbeatLoop {
   }
 
   private void collectChanges() {
+    boolean mayAdvance = directory.finalizedFormat() >= 7;
+    long wallMillis = clock.wallMillis();
     for (Group group = changed.poll(); group != null; group = changed.poll()) {
-      group.heartbeats().clearChanged();
-      GroupView view = group.view();
-      heartbeats.changed(
-          new Heartbeats.GroupProgress(
-              group.id(),
-              view.chosenUpTo(),
-              view.participation(),
-              group.newMachines().told(),
-              view.foundersHash(),
-              hosting(group, view),
-              group.readOnly().hasFastFailover(),
-              group.versions().report(),
-              group.life().view().stopReason() != null || group.readOnly().hangs(),
-              group.copies().own().condition(),
-              group.storedUpTo()));
-      busy.add(group);
-      raiser.changed(group);
-      hints.progressed(group);
+      HeartbeatState.News news = group.heartbeats().take();
+      if (group.hasNotableProgress(wallMillis)) {
+        changes.progressed(group.id());
+      }
+      if (news == HeartbeatState.News.STATE
+          || !heartbeats
+              .groups()
+              .advanced(group.id(), group.view().chosenUpTo(), group.storedUpTo(), mayAdvance)) {
+        heartbeats.groups().changed(stateOf(group));
+        raiser.changed(group);
+      }
+      fresh.add(group);
+      if (grants.knowsWitnesses()) {
+        hints.progressed(group);
+      }
     }
+  }
+
+  private Heartbeats.GroupProgress stateOf(Group group) {
+    GroupView view = group.view();
+    return new Heartbeats.GroupProgress(
+        group.id(),
+        view.chosenUpTo(),
+        view.participation(),
+        group.newMachines().told(),
+        view.foundersHash(),
+        hosting(group, view),
+        group.readOnly().hasFastFailover(),
+        group.versions().report(),
+        group.life().view().stopReason() != null || group.readOnly().hangs(),
+        group.copies().own().condition(),
+        group.storedUpTo());
   }
 
   private Hosting hosting(Group group, GroupView view) {
@@ -375,12 +413,9 @@ final class HeartbeatLoop {
       return;
     }
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
-    peerGroups.heard(
-        from,
-        fromBoot,
-        heartbeat,
-        isNew,
-        clock.nanos()); // Before the grant, which the health check reads first.
+    // Before the grant, which the health check reads first.
+    List<Heartbeats.GroupProgress> marks =
+        peerGroups.heard(from, fromBoot, heartbeat, isNew, clock.nanos());
     peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
     if (encoded.getIsLast()) {
       peerGroups.setClosed(from, fromBoot);
@@ -397,36 +432,57 @@ final class HeartbeatLoop {
       events.givenGrantChanged(from);
     }
     encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
+    passToReplicas(from, fromBoot, marks);
+  }
+
+  private void passToReplicas(int from, int fromBoot, List<Heartbeats.GroupProgress> marks) {
+    boolean isWitness = grants.isWitness(from);
+    boolean isQueued = events.hasReports(); // A new report must replace one that still waits.
     Map<Integer, Runnable> steps = new LinkedHashMap<>();
-    for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
+    for (Heartbeats.GroupProgress mark : marks) {
       Group group = groups.get(mark.group());
       if (group == null) {
         continue;
       }
-      group.heartbeats().heardFounders(group.view(), from, mark.founders());
+      GroupView view = group.view();
+      group.heartbeats().heardFounders(view, from, mark.founders());
       if (group.heartbeats().isStranger(from)) {
         continue;
       }
-      // A witness needs no machine.
-      Set<Integer> machines = grants.isWitness(from) ? group.newMachines().told() : mark.machines();
-      group.newMachines().heard(from, fromBoot, machines, group.view().membership());
+      if (group.newMachines().isAnyNew()) {
+        // A witness needs no machine.
+        Set<Integer> machines = isWitness ? group.newMachines().told() : mark.machines();
+        group.newMachines().heard(from, fromBoot, machines, view.membership());
+      }
       if (group.newMachines().isAnyNew()) {
         withNewMachines.add(group.id());
       }
-      steps.put(mark.group(), () -> stepIfNews(group, from, fromBoot, mark));
+      if (isQueued || view.isNews(from, fromBoot, mark)) {
+        steps.put(mark.group(), () -> pass(group, from, fromBoot, mark));
+      } else {
+        pass(group, from, fromBoot, mark);
+      }
     }
     events.reported(from, steps);
   }
 
-  private void stepIfNews(Group group, int from, int fromBoot, Heartbeats.GroupProgress mark) {
-    if (group.view().isNews(from, fromBoot, mark)) {
-      Event event =
-          new Event.PeerChosen(
-              from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
-      loops
-          .mailboxOf(mark.group())
-          .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
+  private void pass(Group group, int from, int fromBoot, Heartbeats.GroupProgress mark) {
+    boolean isNews = group.view().isNews(from, fromBoot, mark);
+    if (!isNews
+        && (mark.participation() == Participation.ENDED
+            || group.view().knowsProgress(from, mark.chosenUpTo()))) {
+      return;
     }
+    Event.PeerChosen report =
+        new Event.PeerChosen(
+            from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
+    GroupLoop replica = group.groupLoop();
+    loops
+        .mailboxOf(mark.group())
+        .offer(
+            from,
+            Mailbox.MESSAGE_OVERHEAD_BYTES,
+            isNews ? () -> replica.step(report) : () -> replica.peerAdvanced(report));
   }
 
   /** The witness repeats its request, so the result does not matter. Rule W10. */

@@ -11,6 +11,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.copy.GroupWriter;
 import io.github.skywalker.paxos.copy.SavedGroup;
@@ -172,7 +173,7 @@ public final class ManagedRegistry implements HostedGroups {
    */
   private void repeatHeartbeats(Group group) {
     for (int node : peers.nodes()) {
-      PeerGroups.Hosted hosted = peers.find(node, group.id());
+      HostedReplica hosted = peers.find(node, group.id());
       if (hosted != null && !group.view().hasOtherFounders(hosted.founders())) {
         group
             .groupLoop()

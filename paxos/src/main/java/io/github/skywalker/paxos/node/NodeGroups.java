@@ -18,10 +18,12 @@ import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
 import io.github.skywalker.paxos.controllers.masters.TieBreaker;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
+import io.github.skywalker.paxos.group.Announcer;
 import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.CatchUpServer;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
+import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.Probe;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The third stage of a node: its groups, and the tasks that run for all of them with each
@@ -92,7 +95,7 @@ public final class NodeGroups {
             new AtomicReference<>(CatalogFacts.NONE));
     this.space = new VolumeKeeper(services, open, this::announceFullDisk);
     this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
-    this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::progressed);
+    this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::report);
     this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
     this.balancer =
         new MasterBalancer(
@@ -128,7 +131,13 @@ public final class NodeGroups {
     this.handlers =
         new GroupHandlers(
             resources, peers, open, heartbeatLoop, witnessLog, services.peers().events());
+    resources.changes().setUnchecked(this::hasUncheckedProgress);
     start();
+  }
+
+  private boolean hasUncheckedProgress(int id) {
+    Group group = open.get(id);
+    return group != null && group.heartbeats().hasNews();
   }
 
   private NodeServices.Peers peerServices() {
@@ -146,7 +155,16 @@ public final class NodeGroups {
             peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
         new HeardCopies(peers.hosted, peers.grants, resources.clock()),
         witnessLog,
-        new PeerEvents(resources.loops().ofHeartbeats(), resources.clock()));
+        new PeerEvents(resources.loops().ofHeartbeats(), resources.clock()),
+        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::announcer).toList());
+  }
+
+  private Announcer announcer(int loop) {
+    return new Announcer(
+        peers.network,
+        resources.loops().ofGroup(loop),
+        resources.clock(),
+        () -> resources.storage().directory().finalizedFormat() >= 7);
   }
 
   private NodeServices.Limits limits() {
@@ -232,8 +250,8 @@ public final class NodeGroups {
     heartbeatLoop.beatNow();
   }
 
-  private void progressed(Group group) {
-    heartbeatLoop.progressed(group);
+  private void report(Group group, HeartbeatState.News news) {
+    heartbeatLoop.report(group, news);
   }
 
   private void afterBeat() {

@@ -73,7 +73,11 @@ public final class NodePeers {
    */
   public NodePeers(NodeResources resources, OpenGroups open) throws IOException {
     Collection<Group> groups = open.values();
-    this.hosted = new PeerGroups(resources.options().lease().toNanos(), resources.changes());
+    this.hosted =
+        new PeerGroups(
+            resources.options().lease().toNanos(),
+            resources.options().witness(),
+            resources.changes());
     NodeOptions options = resources.options();
     NodeStorage storage = resources.storage();
     Loops loops = resources.loops();

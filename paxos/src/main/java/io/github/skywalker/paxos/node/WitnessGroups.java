@@ -6,6 +6,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.WorkList;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
@@ -92,7 +93,7 @@ final class WitnessGroups {
   /** Returns the hash of the founders of a static group that is new here; otherwise 0. */
   private int foundersOfNew(int id) {
     for (int node : seen.contains(id) ? List.<Integer>of() : peers.nodes()) {
-      PeerGroups.Hosted hosted = peers.find(node, id);
+      HostedReplica hosted = peers.find(node, id);
       if (hosted != null
           && hosted.founders() != 0
           && (id < Catalog.GROUP || peers.find(node, Catalog.GROUP) == null)) {

@@ -345,6 +345,11 @@ public final class Grants {
     return witnesses.contains(node);
   }
 
+  /** Whether any node is known to be a witness. */
+  public synchronized boolean knowsWitnesses() {
+    return !witnesses.isEmpty();
+  }
+
   /** Divides a membership by the roles that the nodes have reported. */
   public MemberRoles rolesOf(Membership membership) {
     return MemberRoles.of(membership, this::isWitness);

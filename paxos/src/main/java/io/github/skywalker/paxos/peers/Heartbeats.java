@@ -2,20 +2,20 @@ package io.github.skywalker.paxos.peers;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The heartbeats of a node, one for all its groups together. A heartbeat asks the peer for a grant,
  * and tells it the {@code chosenUpTo} of the groups that have changed, until the peer has
  * acknowledged that: Rules L1, C2. So idle groups cost no messages of their own.
+ *
+ * <p>If only the progress of a group has changed, the heartbeat has just its numbers, as an {@link
+ * Advance}.
  *
  * <p>This class has no IO or clock of its own. Thread: group loop.
  */
@@ -24,14 +24,14 @@ public final class Heartbeats {
   /** The most groups in one heartbeat. The next one tells the others. */
   public static final int MAX_GROUPS = 10_000;
 
+  /** The most advances in one heartbeat. */
+  public static final int MAX_ADVANCES = 50_000;
+
+  /** So many advances are about as large as the report of one group. */
+  private static final int ADVANCES_IN_A_REPORT = 4;
+
   /** How many groups are repeated in one refresh period. With more groups, the period grows. */
   private static final int GROUPS_IN_A_REFRESH = 1_000;
-
-  /**
-   * The most ended groups that are remembered for peers that are disconnected. Beyond that, the
-   * oldest is forgotten.
-   */
-  static final int MAX_ENDED = 100_000;
 
   /** With more groups than this, a heartbeat is not repeated while it may be queued: Rule A9. */
   private static final int FEW_GROUPS = 64;
@@ -65,6 +65,22 @@ public final class Heartbeats {
       StateCondition condition,
       long storedUpTo) {
 
+    /** Returns this state with other numbers. */
+    public GroupProgress at(long chosen, long stored) {
+      return new GroupProgress(
+          group,
+          chosen,
+          participation,
+          machines,
+          founders,
+          hosting,
+          fastFailover,
+          versions,
+          machinesStopped,
+          condition,
+          stored);
+    }
+
     /** Creates the state of a group whose machines run and have no versions. */
     public GroupProgress(
         int group,
@@ -94,6 +110,9 @@ public final class Heartbeats {
     }
   }
 
+  /** The numbers of a group whose {@link GroupProgress} the peer has got before. */
+  public record Advance(int group, long chosenUpTo, long storedUpTo) {}
+
   /**
    * Asks for a grant.
    *
@@ -101,6 +120,7 @@ public final class Heartbeats {
    * @param changeNumber the number of the newest change of a group that this heartbeat covers; the
    *     answer acknowledges it and all earlier ones
    * @param progress the groups that have changed since the last acknowledged number
+   * @param advances the other groups whose numbers have changed since then
    * @param masterPriority the priority of the sender as a master
    * @param namesAllGroups whether the sender tells the state of each open group. Versions up to
    *     0.2.0 omit groups without values.
@@ -109,6 +129,7 @@ public final class Heartbeats {
       long sentNanos,
       long changeNumber,
       List<GroupProgress> progress,
+      List<Advance> advances,
       int masterPriority,
       boolean namesAllGroups,
       LinkReport links,
@@ -121,10 +142,18 @@ public final class Heartbeats {
           sentNanos,
           changeNumber,
           progress,
+          List.of(),
           masterPriority,
           true,
           LinkReport.NONE,
           MasterReport.NONE);
+    }
+
+    /** Whether no change of a group is left to a later heartbeat. */
+    public boolean isCurrent() {
+      return changeNumber != WITHHELD
+          && progress.size() < MAX_GROUPS
+          && advances.size() < MAX_ADVANCES;
     }
 
     /** A heartbeat of a node with the default priority. */
@@ -190,12 +219,7 @@ public final class Heartbeats {
   private final RoundTrips roundTrips = new RoundTrips();
   private final Map<Integer, Peer> peers = new TreeMap<>();
 
-  /** The progress of each group, by the number of its last change. */
-  private final TreeMap<Long, GroupProgress> progress = new TreeMap<>();
-
-  private final Map<Integer, Long> numberOf = new HashMap<>();
-  private final Set<Integer> ended = new LinkedHashSet<>();
-  private long changeNumber;
+  private final GroupReports groups = new GroupReports();
   private Transfers transfers = Transfers.NONE;
   private volatile int masterPriority;
   private final AnswerDelays delays;
@@ -330,7 +354,7 @@ public final class Heartbeats {
    * does not grow with their number.
    */
   private long nextRefresh(long now) {
-    long period = refreshNanos * Math.max(1, progress.size() / GROUPS_IN_A_REFRESH);
+    long period = refreshNanos * Math.max(1, groups.size() / GROUPS_IN_A_REFRESH);
     return now + period / 2 + random.nextLong(period + 1);
   }
 
@@ -341,34 +365,9 @@ public final class Heartbeats {
     grants.setConnected(node, false, now);
   }
 
-  /** A group was opened, its {@code chosenUpTo} has risen, or the role of this node has changed. */
-  public void changed(GroupProgress now) {
-    int group = now.group();
-    forget(group);
-    numberOf.put(group, ++changeNumber);
-    progress.put(changeNumber, now);
-    if (now.participation() != Participation.ENDED) {
-      ended.remove(group); // The group may have returned.
-    } else if (ended.add(group) && ended.size() > MAX_ENDED) {
-      int first = ended.iterator().next();
-      ended.remove(first);
-      forget(first);
-    }
-  }
-
-  /** Stops reporting the end of groups whose deletion the peers learn from the catalog. */
-  public void forgetEnded(IntPredicate isDeleted) {
-    for (int group : ended.stream().filter(isDeleted::test).toList()) {
-      ended.remove(group);
-      forget(group);
-    }
-  }
-
-  private void forget(int group) {
-    Long mark = numberOf.remove(group);
-    if (mark != null) {
-      progress.remove(mark);
-    }
+  /** The state of the groups on this node, which the heartbeats tell. */
+  public GroupReports groups() {
+    return groups;
   }
 
   /** Returns the next heartbeat for each peer, by node id. */
@@ -386,26 +385,20 @@ public final class Heartbeats {
 
   private Heartbeat beat(Peer peer, long now) {
     if (peer.manyAt != Grants.NEVER) {
-      return new Heartbeat(now, WITHHELD, List.of(), masterPriority, false, links, masters);
+      return new Heartbeat(
+          now, WITHHELD, List.of(), List.of(), masterPriority, false, links, masters);
     }
     if (peer.refreshAt - now <= 0) {
       peer.acknowledged = 0;
       peer.refreshAt = nextRefresh(now);
     }
     List<GroupProgress> news = new ArrayList<>();
-    long upTo = changeNumber;
-    for (Map.Entry<Long, GroupProgress> mark :
-        progress.tailMap(peer.acknowledged, false).entrySet()) {
-      if (news.size() == MAX_GROUPS) {
-        upTo = mark.getKey() - 1;
-        break;
-      }
-      news.add(mark.getValue());
-    }
-    if (news.size() > FEW_GROUPS) {
+    List<Advance> advances = new ArrayList<>();
+    long upTo = groups.collect(peer.acknowledged, news, advances);
+    if (news.size() + advances.size() / ADVANCES_IN_A_REPORT > FEW_GROUPS) {
       peer.manyAt = now;
     }
-    return new Heartbeat(now, upTo, news, masterPriority, true, links, masters);
+    return new Heartbeat(now, upTo, news, advances, masterPriority, true, links, masters);
   }
 
   /**
@@ -449,7 +442,7 @@ public final class Heartbeats {
     if (peer != null && peer.manyAt != Grants.NEVER && grant.sentNanos() - peer.manyAt >= 0) {
       peer.manyAt = Grants.NEVER;
     }
-    if (peer != null && grant.changeNumber() <= changeNumber) {
+    if (peer != null && grant.changeNumber() <= groups.lastNumber()) {
       peer.acknowledged = Math.max(peer.acknowledged, grant.changeNumber());
     }
     roundTrips.answered(from, grant.sentNanos(), now);

@@ -63,6 +63,7 @@ class MessageCodecTest {
           Envelope.MessageCase.SURVEY_ANSWER,
           Envelope.MessageCase.HEARTBEAT,
           Envelope.MessageCase.GRANT,
+          Envelope.MessageCase.ANNOUNCEMENTS,
           Envelope.MessageCase.CHECKPOINT_OFFER,
           Envelope.MessageCase.PIECE_WANTED,
           Envelope.MessageCase.PIECE,
@@ -102,6 +103,7 @@ class MessageCodecTest {
                 new Heartbeats.GroupProgress(1, 10, Participation.LEARNS),
                 new Heartbeats.GroupProgress(
                     2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
+            List.of(new Heartbeats.Advance(3, 30, 0), new Heartbeats.Advance(4, 1L << 40, 0)),
             -1,
             true,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),

@@ -28,8 +28,14 @@ class GroupSenderTest {
 
   private final List<String> sent = new ArrayList<>();
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
-  private final GroupSender sender =
-      new GroupSender(0, new Recorder(), null, () -> Decision.NONE, new Timers(), () -> NOW, null);
+  private boolean hasFormat7 = true;
+  private final Announcer announcer =
+      new Announcer(new Recorder(), new Timers(), () -> NOW, () -> hasFormat7);
+  private final GroupSender sender = senderOf(0);
+
+  private GroupSender senderOf(int group) {
+    return new GroupSender(group, new Recorder(), null, () -> Decision.NONE, announcer, null);
+  }
 
   private static List<Ready.Send> toAll(Message message) {
     return List.of(new Ready.Send(2, message), new Ready.Send(3, message));
@@ -37,6 +43,10 @@ class GroupSenderTest {
 
   /** Announces a value with one entry of this node, and a number of forwarded ones. */
   private void choose(int forwarded) {
+    choose(sender, forwarded);
+  }
+
+  private static void choose(GroupSender sender, int forwarded) {
     Callers tickets = Callers.of(1 + forwarded);
     tickets.put(0, TestUser.caller("caller"));
     Ready step = new Ready();
@@ -62,6 +72,22 @@ class GroupSenderTest {
       timers.remove().run();
       assertEquals(List.of("CHOSEN 2", "CHOSEN 3"), sent);
     }
+  }
+
+  @Test
+  void groupsShareOneTimerAndFromFormat7OnOneMessageForEachPeer() {
+    choose(senderOf(1), 0);
+    choose(senderOf(2), 0);
+    timers.remove().run();
+    assertEquals(List.of("ANNOUNCEMENTS 2", "ANNOUNCEMENTS 3"), sent);
+
+    sent.clear();
+    hasFormat7 = false;
+    choose(senderOf(1), 0);
+    choose(senderOf(2), 0);
+    timers.remove().run();
+    assertEquals(List.of("CHOSEN 2", "CHOSEN 2", "CHOSEN 3", "CHOSEN 3"), sent);
+    assertTrue(timers.isEmpty());
   }
 
   @Test
@@ -110,7 +136,7 @@ class GroupSenderTest {
   private final class Timers implements RunLoop {
     @Override
     public Timer at(long nanos, Runnable task) {
-      assertTrue(nanos > NOW && nanos <= NOW + GroupSender.MAX_HOLD_NANOS);
+      assertTrue(nanos > NOW && nanos <= NOW + Announcer.MAX_HOLD_NANOS);
       timers.add(task);
       return () -> timers.remove(task);
     }

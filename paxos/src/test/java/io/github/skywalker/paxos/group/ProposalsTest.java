@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
@@ -16,11 +15,15 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
-import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.StillLoop;
 import io.github.skywalker.paxos.TestCluster;
+import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
+import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.ThreadLoop;
@@ -28,10 +31,8 @@ import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -62,24 +63,14 @@ final class ProposalsTest {
   private static ProposalCheck check(GroupOptions options, RequestBounds ofNode) {
     GroupView view =
         new GroupView(
-            Phase.PREPARED,
-            ALONE,
-            ALONE,
-            Optional.empty(),
-            Ballot.ZERO,
-            Ballot.ZERO,
-            Ballot.ZERO,
-            false,
-            0,
-            0,
-            MachineVersions.NONE,
-            0,
-            0,
-            Map.of(),
-            Set.of(),
-            Map.of(),
-            null,
-            null);
+            new Replica(
+                new Replica.Options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
+                Ballot.ZERO,
+                ALONE,
+                new Grants(1, 1, Long.MIN_VALUE),
+                WallClocks.unused(),
+                Shortages.unused(),
+                new ElectionLimit(1)));
     return new ProposalCheck(
         1,
         options,

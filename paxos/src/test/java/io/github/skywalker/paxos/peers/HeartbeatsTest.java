@@ -62,9 +62,9 @@ class HeartbeatsTest {
   @Test
   void newsOfAGroupIsRepeatedUntilItIsAcknowledged() {
     heartbeats.connected(PEER, 0);
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
-    heartbeats.changed(new Heartbeats.GroupProgress(8, 80, Participation.LEARNS));
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 71, Participation.VOTES));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(8, 80, Participation.LEARNS));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 71, Participation.VOTES));
     List<Heartbeats.GroupProgress> news =
         List.of(
             new Heartbeats.GroupProgress(8, 80, Participation.LEARNS),
@@ -83,8 +83,8 @@ class HeartbeatsTest {
   @Test
   void anEndedGroupIsReportedOverEachNewConnection() {
     heartbeats.connected(PEER, 0);
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 70, Participation.ENDED));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.ENDED));
     List<Heartbeats.GroupProgress> end =
         List.of(new Heartbeats.GroupProgress(7, 70, Participation.ENDED));
     assertEquals(end, beat(1).progress());
@@ -96,9 +96,9 @@ class HeartbeatsTest {
 
   @Test
   void theOldestOfTooManyEndedGroupsIsForgotten() {
-    heartbeats.changed(new Heartbeats.GroupProgress(0, 1, Participation.VOTES));
-    for (int group = 1; group <= Heartbeats.MAX_ENDED + 1; group++) {
-      heartbeats.changed(new Heartbeats.GroupProgress(group, 1, Participation.ENDED));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(0, 1, Participation.VOTES));
+    for (int group = 1; group <= GroupReports.MAX_ENDED + 1; group++) {
+      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.ENDED));
     }
     heartbeats.connected(PEER, 0);
     List<Heartbeats.GroupProgress> first = beat(0).progress();
@@ -108,7 +108,7 @@ class HeartbeatsTest {
 
   @Test
   void allGroupsAreRepeatedOnceInAPeriod() {
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
     heartbeats.connected(PEER, 0);
     acknowledge(beat(0));
     int refreshes = refreshes(20).size();
@@ -119,7 +119,7 @@ class HeartbeatsTest {
   @Test
   void moreGroupsLengthenTheRefreshPeriod() {
     for (int group = 0; group < 5_000; group++) {
-      heartbeats.changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
+      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
     }
     heartbeats.connected(PEER, 0);
     acknowledge(beat(0));
@@ -147,7 +147,7 @@ class HeartbeatsTest {
   @Test
   void manyGroupsAreNotRepeatedUntilALaterHeartbeatShowsThatTheyWereLost() {
     for (int group = 0; group < 100; group++) {
-      heartbeats.changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
+      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
     }
     heartbeats.connected(PEER, 0);
     assertEquals(100, beat(1).progress().size());

@@ -5,6 +5,7 @@ import com.google.common.collect.TreeMultimap;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.controllers.WorkList;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.WitnessRetention;
@@ -94,7 +95,7 @@ public final class WitnessLog implements WitnessRetention {
     long onAll = Long.MAX_VALUE;
     long onOne = 0;
     for (int node : grants.rolesOf(membership).full()) {
-      PeerGroups.Hosted hosted = peers.find(node, group);
+      HostedReplica hosted = peers.find(node, group);
       long stored = hosted == null ? 0 : hosted.storedUpTo();
       onAll = Math.min(onAll, stored);
       if (hosted != null
@@ -110,7 +111,7 @@ public final class WitnessLog implements WitnessRetention {
   }
 
   /** A member that is being rebuilt may have its values only in a faulty state. Rule I3. */
-  private boolean replacesLog(int node, PeerGroups.Hosted member) {
+  private boolean replacesLog(int node, HostedReplica member) {
     return new Remainder(
             List.of(new Copy(self, true, StateCondition.NONE)),
             List.of(new Copy(node, true, member.condition())),
@@ -156,7 +157,7 @@ public final class WitnessLog implements WitnessRetention {
   }
 
   private boolean lacks(int node, ReadOnlyGroup group) {
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     // A member that has not reported since the start lacks all values that were deleted since.
     return hosted == null
         ? lacking.contains(node, group.id()) || group.deletedAtOpening() < group.deletedUpTo()

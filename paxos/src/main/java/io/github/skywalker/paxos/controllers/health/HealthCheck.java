@@ -173,7 +173,7 @@ public final class HealthCheck {
     GroupView view = group.view();
     long applied = group.appliedUpTo();
     for (Member member : view.membership().members()) {
-      PeerGroups.Hosted hosted = peers.find(member.nodeId(), group.id());
+      HostedReplica hosted = peers.find(member.nodeId(), group.id());
       if (hosted != null && hosted.chosenUpTo() > applied) {
         return true;
       }
@@ -520,7 +520,7 @@ public final class HealthCheck {
       if (node == self || !grants.hears(node, now) || group.isStranger(node)) {
         continue;
       }
-      PeerGroups.Hosted hosted = peers.find(node, group.id());
+      HostedReplica hosted = peers.find(node, group.id());
       boolean isMissed =
           hosted == null
               ? node == view.masterBallot().node() && !peers.isCurrent(node)
@@ -535,7 +535,7 @@ public final class HealthCheck {
   }
 
   /** Whether this node could not vote within a lease, as far as a peer shows. */
-  private boolean isLate(GroupView view, int node, PeerGroups.@Nullable Hosted hosted, long now) {
+  private boolean isLate(GroupView view, int node, @Nullable HostedReplica hosted, long now) {
     // Heartbeats that wait behind values on a slow link tell old instances, but get no grant in
     // time. Those of the master may all still wait, and then another peer shows the delay.
     int master = view.masterBallot().node();
@@ -575,7 +575,7 @@ public final class HealthCheck {
    * Whether the master says that it no longer leads. Only members get the release of its ballot.
    */
   private boolean hasGivenUp(ReadOnlyGroup group, GroupView view) {
-    PeerGroups.Hosted master = peers.find(view.masterBallot().node(), group.id());
+    HostedReplica master = peers.find(view.masterBallot().node(), group.id());
     return master != null
         && master.hosting() == Hosting.OPEN
         && master.chosenUpTo() >= view.master().map(Master::version).orElse(0L);
@@ -611,7 +611,7 @@ public final class HealthCheck {
   private boolean isBehindWitness(ReadOnlyGroup group, GroupView view, long now) {
     IntPredicate isAhead =
         node -> {
-          PeerGroups.Hosted hosted = peers.find(node, group.id());
+          HostedReplica hosted = peers.find(node, group.id());
           return hosted != null
               && grants.hears(node, now)
               && hosted.chosenUpTo() > view.chosenUpTo();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record HeardCopies(PeerGroups peers, Grants grants, Clock clock) implements PeerCopies {
   @Override
   public Copy find(int node, int group) {
-    PeerGroups.Hosted hosted = running(node, group);
+    HostedReplica hosted = running(node, group);
     boolean isWitness = grants.isWitness(node);
     return hosted == null
         ? new Copy(node, false, isWitness ? StateCondition.NONE : StateCondition.UNKNOWN)
@@ -31,12 +31,12 @@ public record HeardCopies(PeerGroups peers, Grants grants, Clock clock) implemen
 
   @Override
   public boolean executes(int node, int group) {
-    PeerGroups.Hosted hosted = running(node, group);
+    HostedReplica hosted = running(node, group);
     return hosted != null && !hosted.machinesStopped() && !peers.isClosing(node);
   }
 
-  private PeerGroups.@Nullable Hosted running(int node, int group) {
-    PeerGroups.Hosted hosted = peers.find(node, group);
+  private @Nullable HostedReplica running(int node, int group) {
+    HostedReplica hosted = peers.find(node, group);
     return hosted != null
             && hosted.participation() != Participation.ENDED
             && peers.isConnected(node)

@@ -4,8 +4,6 @@ import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
-import io.github.skywalker.paxos.peers.StateCondition;
-import io.github.skywalker.paxos.peers.VersionReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,52 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroups {
 
-  /**
-   * One group on a peer.
-   *
-   * @param catchUpTo the first {@code chosenUpTo} that the peer has reported since it was last
-   *     connected or silent. This node has missed the values up to that instance, or knows them.
-   * @param contact the {@link Peer#contact} in which {@code catchUpTo} was set
-   * @param history earlier reports of {@code chosenUpTo}
-   */
-  public record Hosted(
-      long chosenUpTo,
-      long catchUpTo,
-      int contact,
-      int founders,
-      Participation participation,
-      Hosting hosting,
-      boolean fastFailover,
-      VersionReport versions,
-      boolean machinesStopped,
-      StateCondition condition,
-      long storedUpTo,
-      ReportedProgress history) {
-
-    private Hosted withHistory(ReportedProgress other) {
-      return new Hosted(
-          chosenUpTo,
-          catchUpTo,
-          contact,
-          founders,
-          participation,
-          hosting,
-          fastFailover,
-          versions,
-          machinesStopped,
-          condition,
-          storedUpTo,
-          other);
-    }
-  }
-
   private record Contact(
       int node, int boot, boolean isConnected, boolean isCurrent, boolean isComplete) {}
 
   /** One process of a peer. */
   private static final class Peer {
     final int boot;
-    final Map<Integer, Hosted> groups = new ConcurrentHashMap<>();
+    final Map<Integer, HostedReplica> groups = new ConcurrentHashMap<>();
 
     /** When the newest heartbeat with groups was sent; null before the first one. */
     @Nullable Long lastSentNanos;
@@ -117,15 +76,18 @@ public final class PeerGroups {
   private final NavigableSet<Integer> reported = new ConcurrentSkipListSet<>();
 
   private final long leaseNanos;
+  private final boolean isWitness;
   private final ChangedGroups changes;
   private volatile boolean hasVersions;
 
   /**
    * Creates an empty table.
    *
+   * @param isWitness whether this node is a witness
    * @param changes is told each group whose report has changed
    */
-  public PeerGroups(long leaseNanos, ChangedGroups changes) {
+  public PeerGroups(long leaseNanos, boolean isWitness, ChangedGroups changes) {
+    this.isWitness = isWitness;
     this.changes = changes;
     this.leaseNanos = leaseNanos;
   }
@@ -148,8 +110,9 @@ public final class PeerGroups {
    * Takes the groups in a heartbeat.
    *
    * @param wasSilent whether the peer was not heard from within the lease
+   * @return the state of each group that the heartbeat names
    */
-  public void heard(
+  public List<Heartbeats.GroupProgress> heard(
       int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent, long now) {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
@@ -160,7 +123,7 @@ public final class PeerGroups {
     }
     if (peer.boot > boot
         || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
-      return; // A later heartbeat has overtaken this one.
+      return heartbeat.progress(); // A later heartbeat has overtaken this one.
     }
     if (heartbeat.changeNumber() != Heartbeats.WITHHELD) { // Otherwise it replaces no earlier one.
       peer.lastSentNanos = heartbeat.sentNanos();
@@ -176,11 +139,19 @@ public final class PeerGroups {
         hasVersions = true;
       }
     }
-    if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS
-        && heartbeat.changeNumber() != Heartbeats.WITHHELD) {
+    List<Heartbeats.GroupProgress> named = new ArrayList<>(heartbeat.progress());
+    for (Heartbeats.Advance advance : heartbeat.advances()) {
+      HostedReplica hosted = peer.groups.get(advance.group());
+      if (hosted != null) {
+        advance(peer, hosted, advance.chosenUpTo(), advance.storedUpTo(), now);
+        named.add(hosted.state().at(advance.chosenUpTo(), advance.storedUpTo()));
+      }
+    }
+    if (heartbeat.isCurrent()) {
       peer.isComplete = heartbeat.namesAllGroups();
       peer.isCurrent = true;
     }
+    return named;
   }
 
   /** Notes whether a peer has failed to open some of its managed groups. */
@@ -245,43 +216,41 @@ public final class PeerGroups {
       left(mark.group());
       return;
     }
-    Hosted before = peer.groups.get(mark.group());
-    long catchUpTo = mark.chosenUpTo();
-    if (before != null && (peer.isCurrent || before.contact == peer.contact)) {
-      catchUpTo = before.catchUpTo;
-    }
-    Hosted hosted =
-        new Hosted(
-            mark.chosenUpTo(),
-            catchUpTo,
-            peer.contact,
-            mark.founders(),
-            mark.participation(),
-            mark.hosting(),
-            mark.fastFailover(),
-            mark.versions(),
-            mark.machinesStopped(),
-            mark.condition(),
-            mark.storedUpTo(),
-            (before == null ? ReportedProgress.none(now) : before.history)
-                .with(mark.chosenUpTo(), now, leaseNanos));
-    if (peer.groups.put(mark.group(), hosted) == null) {
+    HostedReplica hosted = peer.groups.get(mark.group());
+    if (hosted == null) {
+      peer.groups.put(mark.group(), new HostedReplica(mark, peer.contact, now));
       reported.add(mark.group());
-    }
-    if (before == null
-        || before.participation != mark.participation()
-        || before.founders != mark.founders()) {
       changes.publish(mark.group());
-    } else if (!hosted.withHistory(before.history).equals(before)) {
-      changes.progressed(mark.group()); // Heartbeats also repeat the reports of idle groups.
+      return;
+    }
+    advance(peer, hosted, mark.chosenUpTo(), mark.storedUpTo(), now);
+    Heartbeats.GroupProgress before = hosted.state();
+    if (before.at(mark.chosenUpTo(), mark.storedUpTo()).equals(mark)) {
+      return; // Heartbeats also repeat the reports of idle groups.
+    }
+    hosted.setState(mark);
+    if (before.participation() != mark.participation() || before.founders() != mark.founders()) {
+      changes.publish(mark.group());
+    } else {
+      changes.progressed(mark.group());
+    }
+  }
+
+  /** The progress of a peer concerns only a witness, which keeps the log for it. Rule W3. */
+  private void advance(Peer peer, HostedReplica hosted, long chosen, long stored, long now) {
+    boolean isNews = isWitness && (chosen != hosted.chosenUpTo() || stored != hosted.storedUpTo());
+    isNews |= chosen < hosted.chosenUpTo(); // A replica has lost values.
+    hosted.advance(chosen, stored, peer.contact, peer.isCurrent, now, leaseNanos);
+    if (isNews) {
+      changes.progressed(hosted.state().group());
     }
   }
 
   /**
    * Returns an instance that a peer reported as chosen at least a lease ago; 0 if there is none.
    */
-  long overdueUpTo(Hosted hosted, long now) {
-    return hosted.history.upToAt(now - leaseNanos);
+  long overdueUpTo(HostedReplica hosted, long now) {
+    return hosted.upToAt(now - leaseNanos);
   }
 
   /** Returns whether a peer has reported that a node answers it. */
@@ -333,7 +302,7 @@ public final class PeerGroups {
   }
 
   /** Returns the state of a group on a peer; null if the peer has not reported it. */
-  public @Nullable Hosted find(int node, int group) {
+  public @Nullable HostedReplica find(int node, int group) {
     Peer peer = peers.get(node);
     return peer == null ? null : peer.groups.get(group);
   }
@@ -348,7 +317,7 @@ public final class PeerGroups {
 
   /** Returns whether a peer lacks a group, or has reported that its machines have stopped. */
   public boolean cannotExecute(int node, int group) {
-    Hosted hosted = find(node, group);
+    HostedReplica hosted = find(node, group);
     return hosted == null ? lacks(node, group) : hosted.machinesStopped();
   }
 

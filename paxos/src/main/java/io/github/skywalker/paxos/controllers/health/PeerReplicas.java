@@ -61,7 +61,7 @@ public final class PeerReplicas {
       if (node == self || !grants.hears(node, now)) {
         continue;
       }
-      PeerGroups.Hosted hosted = peers.find(node, group);
+      HostedReplica hosted = peers.find(node, group);
       if (hosted == null) {
         stopped += peers.cannotOpen(node, group) ? 1 : 0;
       } else if (hosted.participation() == Participation.ENDED || hosted.machinesStopped()) {

@@ -152,7 +152,7 @@ public final class ReplicaCheck {
     if (node == self) {
       return group.life().isActive() && !group.hangs();
     }
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     return peers.isConnected(node)
         && grants.hears(node, now)
         && absence(group, node) == null
@@ -160,7 +160,7 @@ public final class ReplicaCheck {
   }
 
   /** A witness cannot help a member that lacks values which it has deleted. */
-  private static boolean canLearnHere(ReadOnlyGroup group, PeerGroups.Hosted peer) {
+  private static boolean canLearnHere(ReadOnlyGroup group, HostedReplica peer) {
     return !group.isWitness() || peer.chosenUpTo() >= group.deletedUpTo();
   }
 
@@ -205,7 +205,7 @@ public final class ReplicaCheck {
   }
 
   private boolean isStranger(ReadOnlyGroup group, int node) {
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     return hosted != null && group.view().hasOtherFounders(hosted.founders());
   }
 
@@ -255,7 +255,7 @@ public final class ReplicaCheck {
   }
 
   private boolean hasLearned(ReadOnlyGroup group, int node, long instance) {
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     long reported = hosted == null ? 0 : hosted.chosenUpTo();
     return Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= instance;
   }
@@ -331,7 +331,7 @@ public final class ReplicaCheck {
       return "is closing";
     }
     String absence = absence(group, node);
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     if (absence != null) {
       return absence;
     }
@@ -347,7 +347,7 @@ public final class ReplicaCheck {
 
   /** Returns why a running peer does not vote in a group; null if it votes, or that is unknown. */
   @Nullable String absence(ReadOnlyGroup group, int node) {
-    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    HostedReplica hosted = peers.find(node, group.id());
     if (hosted == null) {
       return peers.lacks(node, group.id()) ? "has not opened the group" : null;
     }

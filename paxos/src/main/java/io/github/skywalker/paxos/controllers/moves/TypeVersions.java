@@ -8,6 +8,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.controllers.Tally;
 import io.github.skywalker.paxos.controllers.WorkList;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
@@ -144,7 +145,7 @@ public final class TypeVersions {
     for (CatalogGroup row : view.catalog().groups()) {
       MachineVersions needed = neededBy(row);
       for (int node : Iterables.concat(row.getMembersList(), List.of(row.getMove().getTo()))) {
-        PeerGroups.Hosted hosted = peers.find(node, row.getId());
+        HostedReplica hosted = peers.find(node, row.getId());
         if (hosted != null) {
           MachineVersions supported = hosted.versions().supported();
           Map<Integer, Integer> known =
@@ -180,7 +181,7 @@ public final class TypeVersions {
       Group group = view.local(id);
       return group == null ? VersionReport.NONE : group.versions().report();
     }
-    PeerGroups.Hosted hosted = peers.find(node, id);
+    HostedReplica hosted = peers.find(node, id);
     return hosted == null ? VersionReport.NONE : hosted.versions();
   }
 

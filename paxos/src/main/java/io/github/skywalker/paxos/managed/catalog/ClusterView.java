@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.controllers.Subscription;
 import io.github.skywalker.paxos.controllers.health.HeardCopies;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
@@ -203,7 +204,7 @@ public final class ClusterView {
       return new Layout.Replica(
           node, own.view().participation() == Participation.VOTES, own.view().chosenUpTo());
     }
-    PeerGroups.Hosted hosted = peers.find(node, group);
+    HostedReplica hosted = peers.find(node, group);
     return hosted == null
         ? new Layout.Replica(node, false, 0)
         : new Layout.Replica(
@@ -215,7 +216,7 @@ public final class ClusterView {
     if (node == self) {
       return serves(group);
     }
-    PeerGroups.Hosted hosted = peers.find(node, group);
+    HostedReplica hosted = peers.find(node, group);
     return hosted != null
         && !isWitness(node)
         && !hosted.machinesStopped()
@@ -248,7 +249,7 @@ public final class ClusterView {
   /** Whether a node has reported that its replica of a group has ended. */
   public boolean hasEnded(int node, int group) {
     Group own = node == self ? local(group) : null;
-    PeerGroups.Hosted hosted = peers.find(node, group);
+    HostedReplica hosted = peers.find(node, group);
     return own != null
         ? own.life().view().hasEnded()
         : hosted != null && hosted.participation() == Participation.ENDED;
@@ -290,7 +291,7 @@ public final class ClusterView {
     int leader = 0;
     long newest = -1;
     for (int node : candidates) {
-      PeerGroups.Hosted hosted = peers.find(node, group.getId());
+      HostedReplica hosted = peers.find(node, group.getId());
       if (hosted != null
           && hosted.hosting() == Hosting.LEADING
           && hosted.chosenUpTo() > newest

@@ -13,7 +13,7 @@ class PeerGroupsTest {
 
   @Test
   void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
-    PeerGroups peers = new PeerGroups(1, ChangedGroups.unobserved());
+    PeerGroups peers = new PeerGroups(1, false, ChangedGroups.unobserved());
     var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
 
     peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);

@@ -1,0 +1,128 @@
+package io.github.skywalker.paxos.controllers.health;
+
+import io.github.skywalker.paxos.peers.Heartbeats.GroupProgress;
+import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.peers.VersionReport;
+
+/**
+ * One group on a peer, as its heartbeats have reported it. The numbers change in place.
+ *
+ * <p>Thread: heartbeat loop for changes, any for reading.
+ */
+public final class HostedReplica {
+  /** The last report of more than numbers. Its own numbers are outdated. */
+  private volatile GroupProgress state;
+
+  private volatile long chosenUpTo;
+  private volatile long storedUpTo;
+  private volatile long catchUpTo;
+
+  /** The contact with the peer in which {@link #catchUpTo} was set. */
+  private int contact;
+
+  /*
+   * Three reports of chosenUpTo show how far the peer had come a lease ago. The middle one stays
+   * until it has that age, and the old one had that age when the middle one arrived. Guarded by this.
+   */
+  private long old;
+  private long middle;
+  private long middleAt;
+  private long lastAt;
+
+  HostedReplica(GroupProgress first, int contact, long now) {
+    this.state = first;
+    this.chosenUpTo = first.chosenUpTo();
+    this.storedUpTo = first.storedUpTo();
+    this.catchUpTo = first.chosenUpTo();
+    this.contact = contact;
+    this.middle = first.chosenUpTo();
+    this.middleAt = now;
+    this.lastAt = now;
+  }
+
+  GroupProgress state() {
+    return state;
+  }
+
+  void setState(GroupProgress next) {
+    state = next;
+  }
+
+  /**
+   * Takes the numbers of a report.
+   *
+   * @param isCurrent whether the peer has told all changes since the present contact began
+   */
+  synchronized void advance(
+      long chosen, long stored, int presentContact, boolean isCurrent, long now, long leaseNanos) {
+    if (!isCurrent && contact != presentContact) {
+      catchUpTo = chosen;
+    }
+    contact = presentContact;
+    if (middle == 0 || now - middleAt >= leaseNanos) {
+      old = upToAt(now - leaseNanos);
+      middle = chosen;
+      middleAt = now;
+    }
+    lastAt = now;
+    chosenUpTo = chosen;
+    if (storedUpTo != stored) {
+      storedUpTo = stored;
+    }
+  }
+
+  /** Returns the newest {@link #chosenUpTo} that had arrived at a time, which is a lease ago. */
+  synchronized long upToAt(long nanos) {
+    if (nanos - lastAt >= 0) {
+      return chosenUpTo;
+    }
+    return nanos - middleAt >= 0 ? middle : old;
+  }
+
+  public long chosenUpTo() {
+    return chosenUpTo;
+  }
+
+  /** See {@link GroupProgress#storedUpTo}. */
+  public long storedUpTo() {
+    return storedUpTo;
+  }
+
+  /**
+   * The first {@code chosenUpTo} that the peer has reported since it was last connected or silent.
+   * This node has missed the values up to that instance, or knows them.
+   */
+  long catchUpTo() {
+    return catchUpTo;
+  }
+
+  public int founders() {
+    return state.founders();
+  }
+
+  public Participation participation() {
+    return state.participation();
+  }
+
+  public Hosting hosting() {
+    return state.hosting();
+  }
+
+  public boolean fastFailover() {
+    return state.fastFailover();
+  }
+
+  public VersionReport versions() {
+    return state.versions();
+  }
+
+  public boolean machinesStopped() {
+    return state.machinesStopped();
+  }
+
+  public StateCondition condition() {
+    return state.condition();
+  }
+}

@@ -1,0 +1,79 @@
+package io.github.skywalker.paxos.group;
+
+import com.google.common.collect.Lists;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.AnnouncementCodec;
+import io.github.skywalker.paxos.codec.AnnouncementCodec.Announcement;
+import io.github.skywalker.paxos.codec.Phase2Codec;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends the announcements of chosen values that the groups of one loop have held back. They share
+ * one timer, and one message to each peer.
+ *
+ * <p>Thread: group loop.
+ */
+public final class Announcer {
+  /** The longest delay of an announcement. */
+  static final long MAX_HOLD_NANOS = 5_000_000;
+
+  private final Network network;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final BooleanSupplier mayCombine;
+
+  /** The groups that have held an announcement since the timer was set; empty without a timer. */
+  private List<GroupSender> senders = new ArrayList<>();
+
+  /**
+   * Creates the announcer of a loop.
+   *
+   * @param mayCombine whether all peers understand a message with the announcements of many groups
+   */
+  public Announcer(Network network, RunLoop loop, Clock clock, BooleanSupplier mayCombine) {
+    this.network = network;
+    this.loop = loop;
+    this.clock = clock;
+    this.mayCombine = mayCombine;
+  }
+
+  /** Calls {@link GroupSender#release} soon. */
+  void add(GroupSender sender) {
+    if (senders.isEmpty()) {
+      loop.at(clock.nanos() + MAX_HOLD_NANOS, this::sendAll);
+    }
+    senders.add(sender);
+  }
+
+  private void sendAll() {
+    List<GroupSender> due = senders;
+    senders = new ArrayList<>();
+    Map<Integer, List<Announcement>> byPeer = new TreeMap<>();
+    for (GroupSender sender : due) {
+      sender.release(
+          (announcement, peer) ->
+              byPeer.computeIfAbsent(peer, none -> new ArrayList<>()).add(announcement));
+    }
+    byPeer.forEach(this::send);
+  }
+
+  private void send(int peer, List<Announcement> all) {
+    if (all.size() > 1 && mayCombine.getAsBoolean()) {
+      for (List<Announcement> part : Lists.partition(all, AnnouncementCodec.MAX_GROUPS)) {
+        network.send(peer, Network.Lane.PROMPT, AnnouncementCodec.write(part));
+      }
+      return;
+    }
+    for (Announcement each : all) {
+      network.sendEncoded(
+          peer, Objects.requireNonNull(Phase2Codec.write(each.group(), each.chosen())), false);
+    }
+  }
+}
