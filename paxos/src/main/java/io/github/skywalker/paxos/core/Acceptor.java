@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,10 +45,10 @@ final class Acceptor {
   private final BuiltInState state;
   private final Instances instances;
   private final StepOutput out;
-  private final LargeAnswers largePromises;
   private final Lease lease;
   private final FastFailover failover;
 
+  private @Nullable LargeAnswers largePromises;
   private Ballot promised;
 
   /** The serial of the write of {@link #promised}. */
@@ -60,7 +61,7 @@ final class Acceptor {
   private boolean stalled;
 
   /** For each node, the highest ballot of its newest boot that it has released. */
-  private final Map<Integer, Ballot> releasedBallots = new TreeMap<>();
+  private Map<Integer, Ballot> releasedBallots = Collections.emptyMap();
 
   Acceptor(
       int self,
@@ -81,7 +82,6 @@ final class Acceptor {
     this.lease = lease;
     this.failover = failover;
     this.out = out;
-    this.largePromises = new LargeAnswers(out);
   }
 
   Ballot promised() {
@@ -280,7 +280,10 @@ final class Acceptor {
     List<Promise> parts = promise(asked.ballot(), asked.first(), asked.from(), stamp);
     long bytes =
         parts.get(0).reports().stream().mapToLong(each -> each.value().bytes().length).sum();
-    if (largePromises.maySend(from, asked.ballot(), bytes, now)) {
+    if (largePromises == null && bytes >= LargeAnswers.MIN_BYTES) {
+      largePromises = new LargeAnswers(out);
+    }
+    if (largePromises == null || largePromises.maySend(from, asked.ballot(), bytes, now)) {
       for (Promise part : parts) {
         out.sendWhenDurable(from, part.withWait(failover.waitNanos(now)));
       }
@@ -402,6 +405,7 @@ final class Acceptor {
   void release(Ballot ballot) {
     Ballot before = releasedBallots.getOrDefault(ballot.node(), Ballot.ZERO);
     if (ballot.boot() != before.boot() ? ballot.boot() > before.boot() : ballot.above(before)) {
+      releasedBallots = new TreeMap<>(releasedBallots);
       releasedBallots.put(ballot.node(), ballot);
     }
     if (wasReleased(promised)) {

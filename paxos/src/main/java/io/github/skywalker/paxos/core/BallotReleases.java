@@ -3,11 +3,13 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ballots that this node has released, with the members that have not acknowledged that yet.
@@ -20,12 +22,17 @@ final class BallotReleases {
 
   private final BuiltInState state;
   private final StepOutput out;
-  private final RetryTimer retry;
-  private final Map<Integer, TreeSet<Ballot>> unacknowledged = new TreeMap<>();
-  private final Map<Integer, Ballot> last = new TreeMap<>();
+  private final long retryNanos;
+
+  /** Null while all releases are acknowledged. */
+  private @Nullable RetryTimer retry;
+
+  /* Most replicas never release a ballot, so the collections are created with the first release. */
+  private Map<Integer, TreeSet<Ballot>> unacknowledged = Collections.emptyMap();
+  private Map<Integer, Ballot> last = Collections.emptyMap();
 
   /** The former members to which a release was not repeated until they acknowledged it. */
-  private final Set<Integer> skipped = new TreeSet<>();
+  private Set<Integer> skipped = Collections.emptySet();
 
   /** The version of the membership at the end of the last step. */
   private long settledVersion;
@@ -33,9 +40,7 @@ final class BallotReleases {
   BallotReleases(long retryNanos, BuiltInState state, StepOutput out) {
     this.state = state;
     this.out = out;
-    this.retry =
-        new RetryTimer(
-            retryNanos, out, () -> unacknowledged.keySet().stream().mapToInt(Integer::intValue));
+    this.retryNanos = retryNanos;
   }
 
   /** Tells the other members of a ballot that this node has released it. */
@@ -49,6 +54,11 @@ final class BallotReleases {
 
   /** Tells one node that a ballot was released, perhaps again. */
   void release(Ballot ballot, int node, long now) {
+    if (last.isEmpty()) {
+      unacknowledged = new TreeMap<>();
+      last = new TreeMap<>();
+      skipped = new TreeSet<>();
+    }
     skipped.remove(node);
     TreeSet<Ballot> ballots =
         unacknowledged.computeIfAbsent(node, id -> new TreeSet<>(Comparator.naturalOrder()));
@@ -58,7 +68,14 @@ final class BallotReleases {
       ballots.pollFirst();
     }
     out.send(node, new Message.Release(ballot));
-    retry.ensure(now);
+    if (retry == null) {
+      retry =
+          RetryTimer.started(
+              retryNanos,
+              out,
+              () -> unacknowledged.keySet().stream().mapToInt(Integer::intValue),
+              now);
+    }
   }
 
   /** A node has acknowledged a release. */
@@ -68,7 +85,7 @@ final class BallotReleases {
       unacknowledged.remove(node);
     }
     if (unacknowledged.isEmpty()) {
-      retry.stop();
+      retry = null;
     }
   }
 
@@ -89,22 +106,23 @@ final class BallotReleases {
   }
 
   long deadline() {
-    return retry.at();
+    return RetryTimer.deadlineOf(retry);
   }
 
   void due(long now) {
-    if (retry.due(now)) {
+    RetryTimer timer = retry;
+    if (timer != null && timer.due(now)) {
       // A former member may have removed the group, and then never answers.
       unacknowledged.keySet().stream()
           .filter(node -> !state.membership().contains(node))
           .forEach(skipped::add);
       unacknowledged.keySet().removeAll(skipped);
       if (unacknowledged.isEmpty()) {
-        retry.stop();
+        retry = null;
       }
       unacknowledged.forEach(
           (node, ballots) -> {
-            if (retry.mayRepeat(node)) {
+            if (timer.mayRepeat(node)) {
               ballots.forEach(ballot -> out.send(node, new Message.Release(ballot)));
             }
           });

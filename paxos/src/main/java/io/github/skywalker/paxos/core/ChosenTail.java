@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The last chosen values of a group, oldest first, in a ring that grows as needed. */
 final class ChosenTail {
+  /** A longer ring is replaced when a single value is left. */
+  private static final int SHRUNK_LENGTH = 8;
+
   private @Nullable Value[] values = new @Nullable Value[2];
 
   /** The size of each value, so that a removal need not read the value from memory. */
@@ -31,7 +34,7 @@ final class ChosenTail {
 
   void addNewest(Value value) {
     if (count == values.length) {
-      grow();
+      resize(2 * count);
     }
     int at = position(count++);
     values[at] = value;
@@ -44,6 +47,9 @@ final class ChosenTail {
     values[first] = null;
     first = position(1);
     count--;
+    if (count == 1 && values.length > SHRUNK_LENGTH) {
+      resize(2);
+    }
   }
 
   void clear() {
@@ -56,9 +62,9 @@ final class ChosenTail {
     return (first + index) & (values.length - 1); // The length is a power of two.
   }
 
-  private void grow() {
-    @Nullable Value[] moreValues = new @Nullable Value[2 * count];
-    int[] moreSizes = new int[2 * count];
+  private void resize(int length) {
+    @Nullable Value[] moreValues = new @Nullable Value[length];
+    int[] moreSizes = new int[length];
     for (int i = 0; i < count; i++) {
       moreValues[i] = values[position(i)];
       moreSizes[i] = sizes[position(i)];

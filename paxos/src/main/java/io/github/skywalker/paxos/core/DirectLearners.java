@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,7 +21,7 @@ final class DirectLearners {
   private final Distance distance;
 
   /** For each member that can count votes, when it has last forwarded entries or read. */
-  private final Map<Integer, Long> askedAt = new TreeMap<>();
+  private Map<Integer, Long> askedAt = Collections.emptyMap();
 
   private boolean hasLeaseReads;
   private long leaseReadAt;
@@ -34,7 +35,7 @@ final class DirectLearners {
 
   /** A ballot has ended. The next Phase 1 reports each value that a learner has counted. */
   void clear() {
-    askedAt.clear();
+    askedAt = Collections.emptyMap();
     sharedUpTo = 0;
   }
 
@@ -51,6 +52,7 @@ final class DirectLearners {
   boolean asked(int node, Voters voters, long now) {
     boolean gains = voters.contains(node) && distance.isFar(voters, now);
     if (gains) {
+      askedAt = askedAt.isEmpty() ? new TreeMap<>() : askedAt;
       askedAt.put(node, now);
     }
     return gains;

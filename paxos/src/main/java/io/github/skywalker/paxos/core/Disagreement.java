@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.core.Message.Learned;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -57,7 +58,10 @@ final class Disagreement {
   private final BuiltInState state;
   private final Instances instances;
   private final StepOutput out;
-  private final RetryTimer asking;
+  private final long retryNanos;
+
+  /** Null unless the members are being asked. */
+  private @Nullable RetryTimer asking;
 
   private Phase phase = Phase.NONE;
 
@@ -67,14 +71,14 @@ final class Disagreement {
    */
   private long instance;
 
-  /** The last answer of each node. */
-  private final Map<Integer, Answer> answers = new TreeMap<>();
+  /** The last answer of each node. This map and the next set exist while a difference is open. */
+  private Map<Integer, Answer> answers = Collections.emptyMap();
 
   /** All instances at which a different value was seen since the difference was opened. */
-  private final TreeSet<Long> differing = new TreeSet<>();
+  private SortedSet<Long> differing = Collections.emptySortedSet();
 
   /** The nodes that hold a different value than a majority, each with the instance. */
-  private final Map<Integer, Long> outvoted = new TreeMap<>();
+  private Map<Integer, Long> outvoted = Collections.emptyMap();
 
   /**
    * The highest ballot that has proposed a different value for an instance that is known to be
@@ -100,8 +104,7 @@ final class Disagreement {
     this.state = state;
     this.instances = instances;
     this.out = out;
-    this.asking =
-        new RetryTimer(retryNanos, out, () -> silent().stream().mapToInt(Integer::intValue));
+    this.retryNanos = retryNanos;
   }
 
   /** Whether a difference is open, so that the executed values may be wrong. Rule V2. */
@@ -111,7 +114,7 @@ final class Disagreement {
 
   /** Whether a majority has contradicted a node. This node learns nothing more from it: Rule V3. */
   boolean isOutvoted(int node) {
-    return outvoted.containsKey(node);
+    return !outvoted.isEmpty() && outvoted.containsKey(node);
   }
 
   /* Finding a difference. */
@@ -142,6 +145,8 @@ final class Disagreement {
   private void open(long at, int from) {
     phase = Phase.ASKING;
     instance = at;
+    answers = new TreeMap<>();
+    differing = new TreeSet<>();
     out.report(new Outcome.Disagreed(at, from));
   }
 
@@ -218,8 +223,8 @@ final class Disagreement {
   void outvotedBy(int from, Learned told) {
     boolean canAsk = !told.values().isEmpty() && instances.canCompare(told.first());
     if (!canAsk && instances.isChosen(told.first()) && !isOutvoted(from)) {
+      lose(told.first(), from);
       answers.put(from, Answer.OTHER);
-      lose(told.first());
     }
   }
 
@@ -228,12 +233,12 @@ final class Disagreement {
    * checkpoint is on disk, so the next start would continue from it.
    */
   void replaced() {
-    lose(instances.chosenUpTo());
+    lose(instances.chosenUpTo(), self);
   }
 
-  private void lose(long at) {
+  private void lose(long at, int from) {
     if (!isOpen()) {
-      out.report(new Outcome.Disagreed(at, answers.keySet().stream().findFirst().orElse(self)));
+      open(at, from);
     }
     phase = Phase.LOST;
     instance = at;
@@ -283,23 +288,26 @@ final class Disagreement {
     }
     if (!voters.isMajority(possible)) {
       phase = Phase.LOST;
-    } else if (asking.at() == Grants.NEVER) {
+    } else if (asking == null) {
       ask();
-      asking.start(now);
+      asking =
+          RetryTimer.started(
+              retryNanos, out, () -> silent().stream().mapToInt(Integer::intValue), now);
     }
     return false;
   }
 
   private void confirmed() {
+    outvoted = new TreeMap<>(outvoted);
     for (int node : nodesWith(Answer.OTHER)) {
       outvoted.put(node, instance);
       tell(node);
     }
     out.report(new Outcome.Agreed(instance, nodesWith(Answer.OTHER)));
     phase = Phase.NONE;
-    answers.clear();
-    differing.clear();
-    asking.stop();
+    answers = Collections.emptyMap();
+    differing = Collections.emptySortedSet();
+    asking = null;
   }
 
   /** The other members that have not answered. */
@@ -354,11 +362,11 @@ final class Disagreement {
   }
 
   long deadline() {
-    return asking.at();
+    return RetryTimer.deadlineOf(asking);
   }
 
   void due(long now) {
-    if (asking.due(now)) {
+    if (asking != null && asking.due(now)) {
       for (int node : silent()) {
         if (asking.mayRepeat(node)) {
           out.send(node, new Learn(instance));

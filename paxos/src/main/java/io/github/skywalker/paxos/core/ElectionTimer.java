@@ -23,11 +23,13 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   private static final int DEMAND_PERIODS = 16;
 
   private final Replica.Options options;
-  private final SplittableRandom random;
   private final BuiltInState state;
   private final Instances instances;
   private final Learner learner;
   private final ElectionLimit electionLimit;
+
+  /** The seed of the next random delay. */
+  private long seed;
 
   private Ballot seen;
   private long round;
@@ -68,7 +70,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
       Learner learner,
       ElectionLimit electionLimit) {
     this.options = options;
-    this.random = new SplittableRandom(options.seed());
+    this.seed = options.seed();
     this.seen = promised;
     this.round = promised.round();
     this.state = state;
@@ -97,7 +99,10 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** A random delay of at most {@code maxElectionDelayNanos}. */
   long delay() {
-    return random.nextLong(options.maxElectionDelayNanos() + 1);
+    SplittableRandom random = new SplittableRandom(seed);
+    long delay = random.nextLong(options.maxElectionDelayNanos() + 1);
+    seed = random.nextLong();
+    return delay;
   }
 
   /** Sets the delay before the first canvass, in place of a random one. */

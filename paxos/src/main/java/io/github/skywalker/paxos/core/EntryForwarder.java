@@ -2,10 +2,10 @@ package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
-import io.github.skywalker.paxos.peers.Grants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's entries to the leader, and repeats those that may be lost. A new leader does
@@ -31,7 +31,10 @@ final class EntryForwarder {
 
   private final OwnEntries ownEntries;
   private final StepOutput out;
-  private final RetryTimer retry;
+  private final long retryNanos;
+
+  /** Null unless entries are on their way to another node. */
+  private @Nullable RetryTimer retry;
 
   /** The ballot to whose owner entries are sent. */
   private Ballot followed = Ballot.ZERO;
@@ -53,7 +56,7 @@ final class EntryForwarder {
   EntryForwarder(long retryNanos, OwnEntries ownEntries, StepOutput out) {
     this.ownEntries = ownEntries;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos, out, () -> IntStream.of(followed.node()));
+    this.retryNanos = retryNanos;
   }
 
   /**
@@ -119,7 +122,7 @@ final class EntryForwarder {
 
   private void restart(int bytes) {
     ownEntries.rewind();
-    retry.stop();
+    retry = null;
     isOverdue = false;
     allowance = bytes;
   }
@@ -131,8 +134,8 @@ final class EntryForwarder {
       allowance = Math.min(2 * allowance, MAX_ON_THE_WAY_BYTES);
     }
     if (ownEntries.isEmpty()) {
-      retry.stop();
-    } else if (retry.at() != Grants.NEVER) {
+      retry = null;
+    } else if (retry != null) {
       retry.start(now);
     }
   }
@@ -140,7 +143,7 @@ final class EntryForwarder {
   /** Sends waiting entries to the leader, if that is another node. */
   void pump(Ballot leading, int self, long now) {
     if (leading.isZero() || leading.node() == self) {
-      retry.stop();
+      retry = null;
       isOverdue = false;
       return;
     }
@@ -150,16 +153,19 @@ final class EntryForwarder {
       ownEntries.handOut(
           entries, Math.min(allowance - ownEntries.onTheWayBytes(), MAX_FORWARD_BYTES));
       out.send(leading.node(), new Message.Forward(entries));
+      if (retry == null) {
+        retry = RetryTimer.started(retryNanos, out, () -> IntStream.of(followed.node()), now);
+      }
       retry.sent(ownEntries.onTheWayBytes() - before, now);
     }
   }
 
   long deadline() {
-    return retry.at();
+    return RetryTimer.deadlineOf(retry);
   }
 
   void due(long now) {
-    if (!retry.due(now)) {
+    if (retry == null || !retry.due(now)) {
       return;
     }
     isOverdue = !retry.mayRepeat(followed.node());

@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ final class EntryQueues {
   private final OwnEntries own;
   private final OriginTable executed;
   private final int maxValueBytes;
-  private final Map<Integer, Queue> queues = new TreeMap<>();
+  private Map<Integer, Queue> queues = Collections.emptyMap();
   private long forwardedBytes;
 
   EntryQueues(OwnEntries own, OriginTable executed, int maxValueBytes) {
@@ -41,7 +42,7 @@ final class EntryQueues {
 
   /** A ballot begins or ends. Entries that were proposed in the former one may be lost. */
   void clear() {
-    queues.clear();
+    queues = Collections.emptyMap();
     forwardedBytes = 0;
     own.rewind();
   }
@@ -53,6 +54,9 @@ final class EntryQueues {
    * @return whether one of them was executed before: the node then lacks chosen values
    */
   boolean forward(int from, List<Entry> entries) {
+    if (queues.isEmpty()) {
+      queues = new TreeMap<>();
+    }
     boolean late = false;
     for (Entry entry : entries) {
       if (entry.node() != from) {
@@ -92,7 +96,7 @@ final class EntryQueues {
    * a value.
    */
   List<Entry> next() {
-    List<Entry> batch = new ArrayList<>();
+    List<Entry> batch = new ArrayList<>(own.size() == 1 ? 1 : 16);
     if (forwardedBytes == 0) {
       own.handOut(batch, maxValueBytes);
       return batch;

@@ -25,7 +25,9 @@ final class Handover {
   private final Instances instances;
   private final Learner learner;
   private final StepOutput out;
-  private final SplittableRandom random;
+
+  /** The seed of the next random choice. */
+  private long seed;
 
   private @Nullable Asked asked;
   private boolean released;
@@ -37,7 +39,7 @@ final class Handover {
     this.instances = instances;
     this.learner = learner;
     this.out = out;
-    this.random = new SplittableRandom(seed);
+    this.seed = seed;
   }
 
   /**
@@ -113,6 +115,8 @@ final class Handover {
         suitable.add(peer.getKey());
       }
     }
+    SplittableRandom random = new SplittableRandom(seed);
+    seed = random.nextLong();
     return suitable.isEmpty() ? best : suitable.get(random.nextInt(suitable.size()));
   }
 

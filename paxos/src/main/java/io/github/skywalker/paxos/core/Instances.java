@@ -5,9 +5,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +46,7 @@ final class Instances {
   private final ChosenTail tail = new ChosenTail();
   private final ValueChecksums checksums = new ValueChecksums();
 
-  /** The votes above {@code chosenUpTo}, by instance. */
-  private final Map<Long, Slot> votes = new HashMap<>();
+  private final Votes votes = new Votes();
 
   private long chosenUpTo;
   private long top;
@@ -124,11 +121,7 @@ final class Instances {
     for (long instance = Math.max(first, floor() + 1); instance <= chosenUpTo; instance++) {
       held.add(instance);
     }
-    for (long instance : votes.keySet()) {
-      if (instance >= first) {
-        held.add(instance);
-      }
-    }
+    votes.addFrom(first, held);
     Collections.sort(held);
     return held;
   }
@@ -281,6 +274,13 @@ final class Instances {
   private void forget(@Nullable Slot vote) {
     if (vote != null) {
       openBytes -= vote.value.bytes().length;
+    }
+  }
+
+  /** Removes the chosen values below an instance, but not the last one. */
+  void forgetBelow(long instance) {
+    while (tail.count() > 1 && floor() + 1 < instance) {
+      tail.removeOldest();
     }
   }
 

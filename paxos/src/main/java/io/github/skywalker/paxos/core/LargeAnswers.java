@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a large answer from being sent again while it is still queued: Rule A9. The node that asks
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeAnswers {
   /** Smaller answers cost no more than the probes for them. */
-  private static final int MIN_BYTES = 1 << 10;
+  static final int MIN_BYTES = 1 << 10;
 
   /**
    * The last large answer to a node.
@@ -23,8 +22,7 @@ final class LargeAnswers {
 
   private final StepOutput out;
 
-  /** By node id; null until there is a large answer, which saves memory in idle groups. */
-  private @Nullable Map<Integer, Answer> last;
+  private final Map<Integer, Answer> last = new HashMap<>();
 
   LargeAnswers(StepOutput out) {
     this.out = out;
@@ -34,9 +32,6 @@ final class LargeAnswers {
   boolean maySend(int node, Object subject, long bytes, long now) {
     if (bytes < MIN_BYTES) {
       return true;
-    }
-    if (last == null) {
-      last = new HashMap<>();
     }
     Answer before = last.get(node);
     if (before != null && before.subject.equals(subject)) {

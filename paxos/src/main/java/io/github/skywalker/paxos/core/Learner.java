@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The learner: finds out which values are chosen (PMS 2.3), and has them executed. It learns them
@@ -47,7 +48,10 @@ final class Learner {
   private PeerProgress chosenAt = PeerProgress.NONE;
 
   private Set<Integer> notVoting = Collections.emptySet();
-  private final RetryTimer asking;
+  private final long retryNanos;
+
+  /** Null unless this node asks or waits for values. */
+  private @Nullable RetryTimer asking;
 
   private final LogComparison comparison;
 
@@ -93,9 +97,7 @@ final class Learner {
     this.disagreement = disagreement;
     this.out = out;
     this.execution = execution;
-    this.asking =
-        new RetryTimer(
-            retryNanos, out, () -> IntStream.of(waitsAt >= 0 ? announced.node() : asked));
+    this.retryNanos = retryNanos;
     this.comparison = new LogComparison(retryNanos, instances, disagreement, out);
   }
 
@@ -175,9 +177,14 @@ final class Learner {
     }
   }
 
+  /** Frees the memory of the values that all voting peers have, except for the last one. */
+  void forgetShared() {
+    instances.forgetBelow(chosenAt.lowestExcept(notVoting));
+  }
+
   /** Whether this node lacks no value, and has no comparison of the logs to begin. */
   boolean isIdle() {
-    return lack() == 0 && asking.at() == Grants.NEVER && !comparison.isUnasked();
+    return lack() == 0 && asking == null && !comparison.isUnasked();
   }
 
   /** Notes whether a peer votes. */
@@ -242,8 +249,8 @@ final class Learner {
     if (isNext(instance)) {
       comparison.counted();
       choose(instance, value);
-      if (asking.at() != Grants.NEVER && lack() == 0) {
-        asking.stop(); // As a new leader, this node has counted the instances that it asked for.
+      if (asking != null && lack() == 0) {
+        asking = null; // As a new leader, this node has counted the instances that it asked for.
       }
     } else {
       disagreement.compare(self, instance, value);
@@ -293,7 +300,7 @@ final class Learner {
     }
     comparison.learned(from, answer.first(), instance - 1);
     if (from == asked) {
-      asking.stop();
+      asking = null;
       isAnswering = true;
     }
     heard(from, answer.chosenUpTo(), now);
@@ -344,7 +351,7 @@ final class Learner {
   /** The checkpoint of a peer was loaded: continues with the instance after it. */
   void covered(int sender, long now) {
     comparison.covered(sender, chosenAt.keySet());
-    asking.stop();
+    asking = null;
     take();
     askIfLacking(now);
   }
@@ -361,18 +368,24 @@ final class Learner {
     askIfLacking(now);
   }
 
+  private void startPause(long now) {
+    asking =
+        RetryTimer.started(
+            retryNanos, out, () -> IntStream.of(waitsAt >= 0 ? announced.node() : asked), now);
+  }
+
   private void askIfLacking(long now) {
     boolean waits = waitsAt >= 0;
     if (!isLacking(now)) {
-      asking.stop();
+      asking = null;
       waitsAt = -1;
-    } else if (waits || asking.at() == Grants.NEVER) {
+    } else if (waits || asking == null) {
       if (isAnswering || !mayComeFromLeader(now)) {
         ask(lack() > 0 ? nextToAsk() : wantedBy, now);
-        asking.start(now);
-      } else if (waitsAt != instances.chosenUpTo() || asking.at() == Grants.NEVER) {
+        startPause(now);
+      } else if (waitsAt != instances.chosenUpTo() || asking == null) {
         waitsAt = instances.chosenUpTo();
-        asking.start(now);
+        startPause(now);
       }
     }
   }
@@ -459,9 +472,9 @@ final class Learner {
   /** A connection was made. Messages over the former one may be lost. */
   void connected(int peer, long now) {
     comparison.connected(peer);
-    boolean isRecent = asking.at() != Grants.NEVER && asking.doublings() == 0 && waitsAt < 0;
+    boolean isRecent = asking != null && asking.doublings() == 0 && waitsAt < 0;
     boolean isOpen = asked != 0 && asked != peer && !grants.isDisconnected(asked);
-    if (!isOpen || !(isRecent || asking.isAnswerComing(asked))) {
+    if (!isOpen || !(isRecent || (asking != null && asking.isAnswerComing(asked)))) {
       askAgain(now);
     }
   }
@@ -470,7 +483,7 @@ final class Learner {
   void askAgain(long now) {
     if (isLacking(now)) {
       ask(nextToAsk(), now);
-      asking.start(now);
+      startPause(now);
     }
   }
 
@@ -480,19 +493,19 @@ final class Learner {
   }
 
   long deadline() {
-    return Math.min(asking.at(), comparison.deadline());
+    return Math.min(RetryTimer.deadlineOf(asking), comparison.deadline());
   }
 
   void due(long now) {
     comparison.due(now);
-    if (asking.due(now)) {
+    if (asking != null && asking.due(now)) {
       int next = nextToAsk();
       if (!isLacking(now)) {
-        asking.stop(); // The read has given up, or a disagreement has to be settled first.
+        asking = null; // The read has given up, or a disagreement has to be settled first.
       } else if (waitsAt >= 0) {
         if (!asking.isQueued(announced.node()) || !mayComeFromLeader(now)) {
           ask(next, now);
-          asking.start(now);
+          startPause(now);
         }
       } else if (!asking.isAnswerComing(asked) && (asking.mayRepeat(next) || next != asked)) {
         ask(next, now);

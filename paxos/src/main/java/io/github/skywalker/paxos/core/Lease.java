@@ -3,11 +3,9 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,26 +26,34 @@ public final class Lease {
    * @param counts whether the ballot is prepared
    * @param notBefore when all leases of lower ballots have ended; {@code Long.MIN_VALUE} if the
    *     promises have shown that: Rule F3
-   * @param confirmed the stamps of each member's confirmations, with the newest last
+   * @param confirmed three numbers for each confirmation, with the newest last: the member, and the
+   *     boot count and the number of the stamp
    */
   private record View(
-      Ballot ballot,
-      Voters voters,
-      boolean counts,
-      long notBefore,
-      Map<Integer, List<GrantStamp>> confirmed) {
-
-    /** The stamps of a member's confirmations; empty if there are none. */
-    List<GrantStamp> of(int member) {
-      return confirmed.getOrDefault(member, List.of());
+      Ballot ballot, Voters voters, boolean counts, long notBefore, long[] confirmed) {
+    int size() {
+      return confirmed.length / 3;
     }
 
-    GrantStamp newestOf(int member) {
-      List<GrantStamp> all = of(member);
-      return all.isEmpty() ? GrantStamp.NONE : all.get(all.size() - 1);
+    int member(int index) {
+      return (int) confirmed[3 * index];
+    }
+
+    GrantStamp stamp(int index) {
+      return new GrantStamp((int) confirmed[3 * index + 1], confirmed[3 * index + 2]);
+    }
+
+    /** The index of the newest confirmation of a member; -1 if there is none. */
+    int newestOf(int member) {
+      int index = size() - 1;
+      while (index >= 0 && member(index) != member) {
+        index--;
+      }
+      return index;
     }
   }
 
+  private static final long[] NONE = {};
   private static final long MAX_CHECK_AGE_NANOS = 10_000_000;
 
   private final int self;
@@ -74,12 +80,16 @@ public final class Lease {
     this.self = self;
     this.mayBeOverridden = mayBeOverridden;
     this.grants = grants;
-    this.view = new View(Ballot.ZERO, voters, false, Long.MIN_VALUE, Map.of());
+    this.view = new View(Ballot.ZERO, voters, false, Long.MIN_VALUE, NONE);
+  }
+
+  Voters voters() {
+    return view.voters;
   }
 
   /** Begins with a new ballot, which is not prepared and not confirmed. */
   void begin(Ballot ballot, Voters itsVoters) {
-    view = new View(ballot, itsVoters, false, Long.MIN_VALUE, Map.of());
+    view = new View(ballot, itsVoters, false, Long.MIN_VALUE, NONE);
   }
 
   /** A promise says that the lease of a lower ballot may be live for this long. Rule F3. */
@@ -109,7 +119,7 @@ public final class Lease {
 
   /** Ends the lease for good in this ballot. */
   void end() {
-    view = new View(Ballot.ZERO, view.voters, false, Long.MIN_VALUE, Map.of());
+    view = new View(Ballot.ZERO, view.voters, false, Long.MIN_VALUE, NONE);
   }
 
   /**
@@ -118,20 +128,24 @@ public final class Lease {
    */
   void confirm(int member, Ballot itsPromise, GrantStamp stamp) {
     View now = view;
-    if (!itsPromise.equals(now.ballot) || !stamp.newerThan(now.newestOf(member))) {
+    int newest = now.newestOf(member);
+    if (!itsPromise.equals(now.ballot)
+        || !stamp.newerThan(newest < 0 ? GrantStamp.NONE : now.stamp(newest))) {
       return;
     }
-    List<GrantStamp> stamps = new ArrayList<>(now.of(member));
-    stamps.removeIf(old -> grants.heldUntil(member, old) == Long.MIN_VALUE);
-    stamps.add(stamp);
-    Map<Integer, List<GrantStamp>> more = new TreeMap<>(now.confirmed);
-    more.put(member, List.copyOf(stamps));
-    view = new View(now.ballot, now.voters, now.counts, now.notBefore, more);
+    LongStream.Builder more = LongStream.builder();
+    for (int i = 0; i < now.size(); i++) {
+      if (now.member(i) != member || grants.heldUntil(member, now.stamp(i)) != Long.MIN_VALUE) {
+        more.add(now.member(i)).add(now.stamp(i).boot()).add(now.stamp(i).number());
+      }
+    }
+    more.add(member).add(stamp.boot()).add(stamp.number());
+    view = new View(now.ballot, now.voters, now.counts, now.notBefore, more.build().toArray());
   }
 
   /** Whether a member has confirmed this ballot, with or without a grant. */
   boolean isConfirmedBy(int member) {
-    return view.confirmed.containsKey(member);
+    return view.newestOf(member) >= 0;
   }
 
   /** Whether every other member has confirmed this ballot, with or without a grant. */
@@ -141,7 +155,7 @@ public final class Lease {
 
   private boolean isConfirmedByAll(View now) {
     for (int node : now.voters.nodes()) {
-      if (node != self && !now.confirmed.containsKey(node)) {
+      if (node != self && now.newestOf(node) < 0) {
         return false;
       }
     }
@@ -155,7 +169,8 @@ public final class Lease {
     return now.counts
         && member != self
         && !granted.equals(GrantStamp.NONE)
-        && !now.of(member).contains(granted);
+        && IntStream.range(0, now.size())
+            .noneMatch(i -> now.member(i) == member && now.stamp(i).equals(granted));
   }
 
   /**
@@ -188,7 +203,7 @@ public final class Lease {
     grants.noticeSuspension(nowNanos);
     long[] left = new long[nodes.length];
     for (int i = 0; i < nodes.length; i++) {
-      left[i] = nodes[i] == self ? Long.MAX_VALUE : grantLeft(nodes[i], now.of(nodes[i]), nowNanos);
+      left[i] = nodes[i] == self ? Long.MAX_VALUE : grantLeft(nodes[i], now, nowNanos);
     }
     Arrays.sort(left);
     return left[nodes.length - (nodes.length / 2 + 1)];
@@ -200,8 +215,11 @@ public final class Lease {
    */
   @SuppressWarnings("ReferenceEquality") // Each change creates a new view.
   boolean wasLiveRecently(long nowNanos) {
-    if (checked != view || liveUntil - nowNanos <= 0) {
+    boolean isChanged = checked != view;
+    if (isChanged) {
       checked = view;
+    }
+    if (isChanged || liveUntil - nowNanos <= 0) {
       liveUntil = nowNanos + Math.min(confirmedNanos(nowNanos), MAX_CHECK_AGE_NANOS);
     }
     return liveUntil - nowNanos > 0;
@@ -212,10 +230,11 @@ public final class Lease {
     checked = null;
   }
 
-  private long grantLeft(int member, List<GrantStamp> confirmed, long nowNanos) {
+  private long grantLeft(int member, View now, long nowNanos) {
     long most = 0;
-    for (GrantStamp stamp : confirmed) {
-      long until = grants.heldUntil(member, stamp);
+    for (int i = 0; i < now.size(); i++) {
+      long until =
+          now.member(i) == member ? grants.heldUntil(member, now.stamp(i)) : Long.MIN_VALUE;
       most = until == Long.MIN_VALUE ? most : Math.max(most, until - nowNanos);
     }
     return most;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.peers.Grants;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the lease of a prepared node. It asks for the confirmations that the lease lacks, and
@@ -13,10 +13,10 @@ final class LeaseMonitor {
   private final long leaseNanos;
   private final Lease lease;
   private final StepOutput out;
-  private final RetryTimer asking;
+  private final long retryNanos;
 
-  /** The members whose confirmations were last checked. */
-  private int[] members = {};
+  /** Null unless a confirmation is being asked for. */
+  private @Nullable RetryTimer asking;
 
   /** Whether the requests pause. A node that starts can need a minute to open all its groups. */
   private boolean awaitsOpening;
@@ -31,9 +31,7 @@ final class LeaseMonitor {
     this.leaseNanos = leaseNanos;
     this.lease = lease;
     this.out = out;
-    this.asking =
-        new RetryTimer(
-            retryNanos, out, () -> Arrays.stream(members).filter(lease::lacksConfirmation));
+    this.retryNanos = retryNanos;
   }
 
   /** The ballot has ended. */
@@ -41,7 +39,7 @@ final class LeaseMonitor {
     checkAt = Grants.NEVER;
     withoutSince = Grants.NEVER;
     awaitsOpening = false;
-    asking.stop();
+    asking = null;
   }
 
   /** Asks each member for a confirmation if none has the stamp of its newest grant. */
@@ -57,7 +55,7 @@ final class LeaseMonitor {
   /** Repeats the requests that are neither answered nor still queued. */
   void askAgain(Ballot ballot, Voters voters, long now) {
     for (int node : voters.nodes()) {
-      if (lease.lacksConfirmation(node) && asking.mayRepeat(node)) {
+      if (lease.lacksConfirmation(node) && asking != null && asking.mayRepeat(node)) {
         out.send(node, new Message.Confirm(ballot, 0));
       }
     }
@@ -66,18 +64,21 @@ final class LeaseMonitor {
 
   /** Repeats the requests as long as a confirmation is missing. */
   void askAgainIfLacking(Voters voters, long now) {
-    members = voters.nodes();
     awaitsOpening = false;
     for (int node : voters.nodes()) {
       if (lease.lacksConfirmation(node)) {
         if (!out.deliveries().isUnopenedAt(node)) {
-          asking.ensure(now);
+          if (asking == null) {
+            asking =
+                RetryTimer.started(
+                    retryNanos, out, () -> voters.stream().filter(lease::lacksConfirmation), now);
+          }
           return;
         }
         awaitsOpening = true;
       }
     }
-    asking.stop();
+    asking = null;
   }
 
   /** A heartbeat has named the group. Continues the requests that have waited for its opening. */
@@ -114,11 +115,11 @@ final class LeaseMonitor {
 
   /** Whether it is time to ask again for missing confirmations. */
   boolean isRequestDue(long now) {
-    return asking.due(now);
+    return asking != null && asking.due(now);
   }
 
   /** When the next call of {@link #hasExpired} or {@link #isRequestDue} is due. */
   long deadline() {
-    return Math.min(checkAt, asking.at());
+    return Math.min(checkAt, RetryTimer.deadlineOf(asking));
   }
 }

@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.core.Message.Learn;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks peers for the last value that this node knew when it started or was connected to them. The
@@ -21,7 +22,10 @@ final class LogComparison {
   private final Instances instances;
   private final Disagreement disagreement;
   private final StepOutput out;
-  private final RetryTimer retry;
+  private final long retryNanos;
+
+  /** Null unless a peer is being asked. */
+  private @Nullable RetryTimer retry;
 
   /**
    * The peers that were not asked since they were connected. An array saves memory in thousands of
@@ -42,7 +46,7 @@ final class LogComparison {
     this.instances = instances;
     this.disagreement = disagreement;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos, out, () -> IntStream.of(asked));
+    this.retryNanos = retryNanos;
   }
 
   /** Keeps the last value for a comparison, unless one is open. Called before the first step. */
@@ -69,7 +73,7 @@ final class LogComparison {
     asked = 0;
     requests = 0;
 
-    retry.stop();
+    retry = null;
   }
 
   /** A connection was made. */
@@ -126,7 +130,7 @@ final class LogComparison {
     }
     compared(peer);
     asked = peer;
-    retry.start(now);
+    retry = RetryTimer.started(retryNanos, out, () -> IntStream.of(asked), now);
     request();
     return true;
   }
@@ -162,11 +166,11 @@ final class LogComparison {
   }
 
   long deadline() {
-    return retry.at();
+    return RetryTimer.deadlineOf(retry);
   }
 
   void due(long now) {
-    if (retry.due(now) && !retry.isAnswerComing(asked) && retry.mayRepeat(asked)) {
+    if (retry != null && retry.due(now) && !retry.isAnswerComing(asked) && retry.mayRepeat(asked)) {
       request();
     }
   }

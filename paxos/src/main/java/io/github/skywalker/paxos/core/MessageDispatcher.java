@@ -33,8 +33,7 @@ final class MessageDispatcher implements Message.Handler {
   private final ElectionTimer electionTimer;
   private final Proposer proposer;
   private final EntryQueues entryQueues;
-  private final Reads reads;
-  private final PendingChanges changes;
+  private final Requests requests;
   private final Lease lease;
   private final EntryForwarder forwarder;
   private final StepOutput out;
@@ -60,8 +59,7 @@ final class MessageDispatcher implements Message.Handler {
     this.electionTimer = election.timer();
     this.proposer = proposer;
     this.entryQueues = requests.entryQueues();
-    this.reads = requests.reads();
-    this.changes = requests.changes();
+    this.requests = requests;
     this.lease = election.lease();
     this.forwarder = requests.forwarder();
     this.out = replica.out();
@@ -221,8 +219,7 @@ final class MessageDispatcher implements Message.Handler {
     if (forwarder.leading(acceptor).equals(ballot)) {
       forwarder.follow(ballot);
       if (forwarder.proposed(ballot)) {
-        reads.reroute();
-        changes.reroute();
+        requests.reroute();
       }
     }
   }
@@ -294,7 +291,7 @@ final class MessageDispatcher implements Message.Handler {
     if (present == null) {
       electionTimer.demand(now);
     } else if (asked.ballot().equals(proposer.ballot())) {
-      changes.asked(from, asked);
+      requests.changes().asked(from, asked);
     } else {
       present.sendCount(from); // The request was made to a ballot that has ended.
     }
@@ -303,7 +300,7 @@ final class MessageDispatcher implements Message.Handler {
   @Override
   public void changeRefused(int from, Message.ChangeRefused answer) {
     if (isOwnedBy(from, answer.ballot(), now)) {
-      changes.refused(answer);
+      requests.changes().refused(answer);
       // The owner then contends in a higher ballot, and a refusal in that ballot counts.
       rejectIfBelowPromise(from, answer.ballot());
     }
@@ -334,9 +331,9 @@ final class MessageDispatcher implements Message.Handler {
   public void confirmed(int from, Message.Confirmed answer) {
     if (isMine(answer.ballot())) {
       lease.confirm(from, answer.ballot(), answer.stamp());
-      reads.confirmed(from, answer.ballot(), answer.ticket(), now);
+      requests.ifReads(reads -> reads.confirmed(from, answer.ballot(), answer.ticket(), now));
     } else {
-      reads.confirmedDirectly(from, answer.ballot(), answer.ticket());
+      requests.ifReads(reads -> reads.confirmedDirectly(from, answer.ballot(), answer.ticket()));
     }
   }
 
@@ -377,7 +374,7 @@ final class MessageDispatcher implements Message.Handler {
   @Override
   public void read(int from, Message.Read asked) {
     if (proposer.isPrepared() && proposer.phase2() != null) {
-      reads.asked(from, asked, lease, proposer.phase2().readIndex(), now);
+      requests.reads().asked(from, asked, lease, proposer.phase2().readIndex(), now);
     } else {
       electionTimer.demand(now);
     }
@@ -386,7 +383,7 @@ final class MessageDispatcher implements Message.Handler {
   @Override
   public void leads(int from, Message.Leads answer) {
     if (isNumber(answer.index()) && isOwnedBy(from, answer.ballot(), now)) {
-      reads.leads(answer);
+      requests.reads().leads(answer);
     }
   }
 
@@ -394,7 +391,7 @@ final class MessageDispatcher implements Message.Handler {
   public void readAt(int from, Message.ReadAt answer) {
     // Rule V2: while a disagreement is open, executed values may be wrong. The request is repeated.
     if (isNumber(answer.index()) && !disagreement.isOpen()) {
-      Long until = reads.readAt(answer.id(), answer.index(), now);
+      Long until = requests.reads().readAt(answer.id(), answer.index(), now);
       if (until != null && (acceptor.isSuspended() || !state.membership().contains(self))) {
         learner.wanted(from, answer.index(), until, now);
       }

@@ -69,6 +69,17 @@ public final class PeerProgress extends AbstractMap<Integer, Long> {
     return highest;
   }
 
+  /** The lowest instance of any peer apart from some; {@link Long#MAX_VALUE} if there is none. */
+  long lowestExcept(Set<Integer> ignored) {
+    long lowest = Long.MAX_VALUE;
+    for (int i = 0; i < nodes.length; i++) {
+      if (ignored.isEmpty() || !ignored.contains(nodes[i])) {
+        lowest = Math.min(lowest, chosenUpTo.get(i));
+      }
+    }
+    return lowest;
+  }
+
   /** The number of peers that lack an instance. */
   public int countBelow(long instance) {
     int count = 0;

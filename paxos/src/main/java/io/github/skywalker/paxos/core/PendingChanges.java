@@ -169,6 +169,11 @@ final class PendingChanges {
     return refused.size() >= MAX_REFUSED;
   }
 
+  /** Whether this object knows nothing but the ballot. */
+  boolean isUnused() {
+    return !isWaiting() && refused.isEmpty();
+  }
+
   boolean isWaiting() {
     return !own.isEmpty() || !remote.isEmpty();
   }

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.util.NotInlined;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,14 +35,12 @@ final class Phase2 {
   private final Ballot ballot;
   private final long first;
   private final Voters voters;
-  private final ReportedValues reported;
-  private final @Nullable Value masterEntry;
   private final int windowInstances;
   private final Acceptor acceptor;
   private final Instances instances;
   private final Learner learner;
   private final EntryQueues entryQueues;
-  private final PendingChanges changes;
+  private final Requests requests;
   private final GroupTime time;
   private final Shortages shortages;
   private final StepOutput out;
@@ -51,7 +50,7 @@ final class Phase2 {
   private final DirectLearners learners;
 
   /** For each follower that has forwarded entries, until when it is sent the count. Rule E13. */
-  private final Map<Integer, Long> followers = new TreeMap<>();
+  private Map<Integer, Long> followers = Collections.emptyMap();
 
   /** The count that the {@link #followers} were sent last. */
   private long followersUpTo;
@@ -59,10 +58,14 @@ final class Phase2 {
   /** The first instance for a new value. The ones before it get the reported values. */
   private final long ownFirst;
 
+  /** The values that Phase 1 has reported; null when all are proposed again. */
+  private @Nullable ReportedValues reported;
+
   /** When the leases of all lower ballots have ended; {@link Grants#NEVER} once they have. */
   private long delayedUntil;
 
-  private boolean masterEntrySent;
+  /** Null if the group has no election, or the entry is proposed. */
+  private @Nullable Value masterEntry;
 
   /** Whether a membership change was proposed. No value is proposed after it: Rule M2. */
   private boolean changing;
@@ -96,7 +99,6 @@ final class Phase2 {
     this.ballot = phase1.ballot();
     this.first = phase1.first();
     this.voters = phase1.voters();
-    this.reported = phase1.reported();
     this.masterEntry = masterEntry;
     this.delayedUntil = delayedUntil;
     this.windowInstances = replica.options().windowInstances();
@@ -104,7 +106,7 @@ final class Phase2 {
     this.instances = replica.instances();
     this.learner = learner;
     this.entryQueues = requests.entryQueues();
-    this.changes = requests.changes();
+    this.requests = requests;
     this.time = replica.time();
     this.shortages = replica.shortages();
     this.out = replica.out();
@@ -114,7 +116,8 @@ final class Phase2 {
             replica.options().retryNanos(), out, () -> voters.stream().filter(this::lacksVote));
     this.pace = new Pace(requests.distance(), windowInstances);
     this.learners = requests.learners();
-    this.ownFirst = reported.top() + 1;
+    this.ownFirst = phase1.reported().top() + 1;
+    this.reported = first < ownFirst ? phase1.reported() : null;
     this.announcedUpTo = first - 1;
   }
 
@@ -122,7 +125,7 @@ final class Phase2 {
    * Whether Phase 1 reported a membership change, which this ballot has to propose again. Rule L8.
    */
   boolean recoversChange() {
-    for (long instance = first; instance < ownFirst; instance++) {
+    for (long instance = first; reported != null && instance < ownFirst; instance++) {
       if (reported.pick(instance).kind() == Value.Kind.CHANGE) {
         return true;
       }
@@ -153,20 +156,22 @@ final class Phase2 {
   }
 
   private @Nullable Value nextValue(boolean mayTakeNew, long now) {
-    if (window.next() < ownFirst) {
+    if (reported != null && window.next() < ownFirst) {
       boolean isChange = reported.pick(window.next()).kind() == Value.Kind.CHANGE;
       return isChange && !mayChange() ? null : reported.take(window.next());
     }
+    reported = null;
     if (!mayTakeNew) {
       return null;
     }
-    if (masterEntry != null && !masterEntrySent) {
-      masterEntrySent = true;
-      return masterEntry;
+    Value entry = masterEntry;
+    if (entry != null) {
+      masterEntry = null;
+      return entry;
     }
-    if (changes.isWaiting() && mayChange()) {
+    if (requests.hasChanges() && mayChange()) {
       Value change = nextChange(now);
-      if (change != null || changes.isWaiting()) {
+      if (change != null || requests.hasChanges()) {
         return change;
       }
     }
@@ -216,7 +221,9 @@ final class Phase2 {
       // A ballot may refuse changes only after it has chosen a value of its own: Rule M5.
       return Value.NOOP;
     }
-    return changes.next(learner.reachable(now), instances.chosenUpTo() - windowInstances);
+    return requests
+        .changes()
+        .next(learner.reachable(now), instances.chosenUpTo() - windowInstances);
   }
 
   @NotInlined
@@ -306,6 +313,7 @@ final class Phase2 {
   /** A node has forwarded entries. A follower gets no Accepts, so it needs the count. */
   void forwardedBy(int node, long now) {
     if (!voters.contains(node)) {
+      followers = followers.isEmpty() ? new TreeMap<>() : followers;
       followers.put(node, now + FOLLOWER_NANOS);
     } else {
       learners.asked(node, voters, now);
@@ -389,6 +397,6 @@ final class Phase2 {
   }
 
   private boolean lacksVote(int node) {
-    return !window.missing(node, 1, 0).isEmpty();
+    return window.lacksVoteOf(node);
   }
 }

@@ -30,9 +30,6 @@ final class Proposer {
   private final FastFailover failover;
   private final ElectionTimer electionTimer;
   private final BallotReleases releases;
-  private final EntryQueues entryQueues;
-  private final Reads reads;
-  private final PendingChanges changes;
   private final GroupTime time;
   private final StepOutput out;
   private final LeaseMonitor leaseMonitor;
@@ -68,15 +65,12 @@ final class Proposer {
     this.failover = election.failover();
     this.electionTimer = election.timer();
     this.releases = election.releases();
-    this.entryQueues = requests.entryQueues();
-    this.reads = requests.reads();
-    this.changes = requests.changes();
     this.time = replica.time();
     this.out = replica.out();
     this.leaseMonitor = new LeaseMonitor(options.leaseNanos(), options.retryNanos(), lease, out);
     this.handover = new Handover(self, instances, learner, out, options.seed());
     this.isWitness = learner.isWitness(self);
-    this.voters = new Voters(state.membership());
+    this.voters = lease.voters();
   }
 
   Phase phase() {
@@ -112,6 +106,11 @@ final class Proposer {
 
   @Nullable Phase2 phase2() {
     return phase2;
+  }
+
+  /** The read index, without the open instances that have learners. Rule R1. */
+  long readIndex() {
+    return phase2 == null ? instances.chosenUpTo() : phase2.readIndex();
   }
 
   /* Phase IDLE: waiting to contend. */
@@ -357,19 +356,18 @@ final class Proposer {
     phase1 = null;
     electionTimer.succeeded();
     handover.elected();
-    entryQueues.clear();
+    requests.begin(ballot);
     Phase2 begun = begin(present, now);
     phase2 = begun;
-    changes.begin(ballot);
     if (begun.recoversChange()) {
       lease.end();
-      reads.end();
+      requests.endReads();
     } else {
       if (options.election()) {
         lease.prepared(); // Without election, no grant protects the ballot.
         leaseMonitor.askAgainIfLacking(voters, now);
       }
-      reads.begin(ballot, voters);
+      requests.beginReads(voters);
     }
     out.report(new Outcome.Prepared(true, ballot.round()));
   }
@@ -420,7 +418,7 @@ final class Proposer {
     do {
       if (present.pump(phase == Phase.PREPARED, now)) {
         lease.end();
-        reads.end();
+        requests.endReads();
       }
       // This node's vote for a value that is known to be chosen needs no sync. If this node is the
       // only member, the vote is counted here.
@@ -432,7 +430,7 @@ final class Proposer {
     present.announce();
     present.announceToFollowers(now);
     present.planWakeUp(phase == Phase.PREPARED, now);
-    if (changes.isFull()) {
+    if (requests.hasTooManyRefusals()) {
       end(now, "the ballot has refused too many membership changes");
     } else if (phase == Phase.RETIRING && present.isEmpty()) {
       handOver(now);
@@ -459,7 +457,7 @@ final class Proposer {
       return;
     }
     if (!lease.isConfirmedBy(from)) {
-      reads.joined(from);
+      requests.ifReads(reads -> reads.joined(from));
     }
     lease.confirm(from, vote.ballot(), vote.stamp());
     present.accepted(vote.instance(), from);
@@ -525,7 +523,7 @@ final class Proposer {
   void membershipChanged(long now) {
     Voters former = voters;
     voters = new Voters(state.membership());
-    reads.members(voters);
+    requests.ifReads(reads -> reads.members(voters));
     boolean led = isPrepared();
     Ballot mine = ballot;
     if (isBallotOpen()) {
@@ -578,10 +576,7 @@ final class Proposer {
     phase1 = null;
     phase2 = null;
     leaseMonitor.end();
-    entryQueues.clear();
-    requests.learners().clear();
-    reads.end();
-    changes.end();
+    requests.endBallot();
     if (led) {
       out.report(new Outcome.Prepared(false, ballot.round()));
     }

@@ -84,9 +84,12 @@ public final class Ready {
     outcomes = plus(outcomes, outcome);
   }
 
-  /** Creates each list with its first element, since most lists of a step stay empty. */
+  /** Most lists of a step have at most two elements, which need only one object. */
   private static <T> List<T> plus(List<T> list, T element) {
-    List<T> longer = list.isEmpty() ? new ArrayList<>(2) : list;
+    if (list.size() < 2) {
+      return list.isEmpty() ? List.of(element) : List.of(list.get(0), element);
+    }
+    List<T> longer = list.size() == 2 ? new ArrayList<>(list) : list;
     longer.add(element);
     return longer;
   }

@@ -199,7 +199,7 @@ public final class Replica {
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
     ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
     Election election = new Election(electionTimer, lease, failover, releases);
-    this.requests = Requests.of(shared, acceptor, grants::isWitness);
+    this.requests = new Requests(shared, acceptor, grants);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);
     this.executor = new ValueExecutor(shared, proposer, requests);
     this.dispatcher =
@@ -370,6 +370,7 @@ public final class Replica {
             && !disagreement.isOutvoted(node);
     if (isNoEvent) {
       learner.note(node, chosenUpTo);
+      learner.forgetShared();
     }
     return isNoEvent;
   }
@@ -407,15 +408,14 @@ public final class Replica {
       startsWithoutRoom = false;
       countOwnVotes();
     }
-    requests.reads().pump(lease, readIndex(), leading().node(), proposer.mayLead(), now);
+    requests.pumpReads(lease, proposer, now);
     proposer.pump(now);
     Ballot leading = leading();
     if (requests.forwarder().follow(leading)) {
       requests.reroute();
-      requests.reads().pump(lease, readIndex(), leading.node(), proposer.mayLead(), now);
+      requests.pumpReads(lease, proposer, now);
     }
-    requests.forwarder().pump(leading, options.self(), now);
-    requests.changes().pump(leading, now);
+    requests.pump(leading, now);
     invariants.check();
   }
 
@@ -463,11 +463,6 @@ public final class Replica {
   /** The ballot of the leader, as far as this node knows. Requests go to its owner. */
   private Ballot leading() {
     return requests.forwarder().leading(acceptor);
-  }
-
-  private long readIndex() {
-    Phase2 present = proposer.phase2();
-    return present == null ? instances.chosenUpTo() : present.readIndex();
   }
 
   /** When {@link Event.Tick} has to come; {@link Grants#NEVER} if it need not. */
@@ -573,12 +568,9 @@ public final class Replica {
             proposer.due(now);
             learner.due(now);
             disagreement.due(now);
-            requests.ownEntries().due(now);
-            if (requests.reads().due(now)) {
+            if (requests.due(now)) {
               proposer.requireValue();
             }
-            requests.changes().due(now);
-            requests.forwarder().due(now);
           }
         }
 
@@ -656,7 +648,7 @@ public final class Replica {
             releases.connected(event.node(), now);
             learner.connected(event.node(), now);
             disagreement.connected(event.node());
-            requests.reads().connected(event.node());
+            requests.connected(event.node());
             Phase2 present = proposer.phase2();
             if (present != null) {
               present.connected(event.node());

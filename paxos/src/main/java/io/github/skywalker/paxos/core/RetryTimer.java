@@ -47,6 +47,19 @@ final class RetryTimer {
     this.out = out;
   }
 
+  /** Creates a timer in its first pause. A part that rarely waits has no timer meanwhile. */
+  static RetryTimer started(
+      long periodNanos, StepOutput out, Supplier<IntStream> receivers, long now) {
+    RetryTimer timer = new RetryTimer(periodNanos, out, receivers);
+    timer.start(now);
+    return timer;
+  }
+
+  /** Like {@link #at}, for a timer that may be absent. */
+  static long deadlineOf(@Nullable RetryTimer timer) {
+    return timer == null ? Grants.NEVER : timer.at();
+  }
+
   /** Starts the first pause: a message was sent, or there was progress. */
   void start(long now) {
     doublings = 0;

@@ -33,11 +33,14 @@ final class StepInvariants {
     this.promised = acceptor.promised();
   }
 
+  @SuppressWarnings("ReferenceEquality") // Most steps replace no ballot.
   void check() {
-    Invariant.check(!promised.above(acceptor.promised()), "The promise has fallen");
-    Invariant.check(!master.above(state.masterBallot()), "The ballot of the master has fallen");
-    promised = acceptor.promised();
-    master = state.masterBallot();
+    if (promised != acceptor.promised() || master != state.masterBallot()) {
+      Invariant.check(!promised.above(acceptor.promised()), "The promise has fallen");
+      Invariant.check(!master.above(state.masterBallot()), "The ballot of the master has fallen");
+      promised = acceptor.promised();
+      master = state.masterBallot();
+    }
     chosenUpTo = risen("chosenUpTo has fallen from %d to %d", chosenUpTo, instances.chosenUpTo());
     epoch = risen("The epoch has fallen from %d to %d", epoch, state.membership().version());
     time = risen("The time of the group has fallen from %d to %d", time, state.time());

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class StepOutput {
 
   private final int self;
-  private Ready ready = new Ready();
+
+  /** Null between the steps, and while a step has no output. */
+  private @Nullable Ready ready;
+
   private long serial;
   private long durable;
   private Deliveries deliveries = Deliveries.UNKNOWN;
@@ -22,8 +25,8 @@ final class StepOutput {
 
   /** Returns the output of the step, and begins that of the next one. */
   Ready take() {
-    Ready done = ready;
-    ready = new Ready();
+    Ready done = ready == null ? new Ready() : ready;
+    ready = null;
     if (!done.writes.isEmpty()) {
       serial++;
     }
@@ -35,14 +38,25 @@ final class StepOutput {
    * executed are decided.
    */
   void discard() {
-    List<Outcome> decided = ready.outcomes;
-    ready = new Ready();
-    ready.outcomes = decided;
+    List<Outcome> decided = ready().outcomes;
+    ready = null;
+    ready().outcomes = decided;
+  }
+
+  private Ready ready() {
+    if (ready == null) {
+      ready = new Ready();
+    }
+    return ready;
+  }
+
+  private boolean hasWrites() {
+    return ready != null && !ready.writes.isEmpty();
   }
 
   void send(int to, Message message) {
     if (to != self) {
-      ready.send(to, message);
+      ready().send(to, message);
     }
   }
 
@@ -55,8 +69,8 @@ final class StepOutput {
 
   /** Has a node sent a probe, behind all messages so far. Rule A9. */
   void probe(int node) {
-    if (node != self && node != 0 && !ready.probes.contains(node)) {
-      ready.probe(node);
+    if (node != self && node != 0 && !ready().probes.contains(node)) {
+      ready().probe(node);
     }
   }
 
@@ -70,20 +84,20 @@ final class StepOutput {
   }
 
   void write(Write write) {
-    ready.write(write);
+    ready().write(write);
   }
 
   /** Notes that the value of a slot, which may be absent, is written anew. Rule V6. */
   void overwrite(Instances.@Nullable Slot slot, Value value) {
-    ready.replacesVote |= slot != null && !slot.value.equals(value);
+    ready().replacesVote |= slot != null && !slot.value.equals(value);
   }
 
   /** Sends a message when all writes up to now are synced. Rule D2. */
   void sendWhenDurable(int to, Message message) {
-    if (ready.writes.isEmpty() && durable >= serial) {
+    if (!hasWrites() && durable >= serial) {
       send(to, message);
     } else {
-      ready.sendAfterSync(to, message);
+      ready().sendAfterSync(to, message);
     }
   }
 
@@ -92,16 +106,16 @@ final class StepOutput {
     if (isDurable(upTo)) {
       send(to, message);
     } else {
-      ready.sendAfterSync(to, message);
+      ready().sendAfterSync(to, message);
     }
   }
 
   /** Returns the serial of all writes up to now, and asks for {@link Event.Synced} with it. */
   long awaitDurable() {
-    if (ready.writes.isEmpty()) {
+    if (!hasWrites()) {
       return serial;
     }
-    ready.serial = serial + 1;
+    ready().serial = serial + 1;
     return serial + 1;
   }
 
@@ -115,15 +129,15 @@ final class StepOutput {
 
   /** Whether all writes so far are known to be synced. */
   boolean isAllDurable() {
-    return ready.writes.isEmpty() && isDurable(serial);
+    return !hasWrites() && isDurable(serial);
   }
 
   /** A checkpoint of another node was installed. */
   void installed(long upTo) {
-    ready.installedUpTo = upTo;
+    ready().installedUpTo = upTo;
   }
 
   void report(Outcome outcome) {
-    ready.report(outcome);
+    ready().report(outcome);
   }
 }

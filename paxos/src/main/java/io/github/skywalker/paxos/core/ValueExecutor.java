@@ -27,7 +27,7 @@ final class ValueExecutor {
   private final Proposer proposer;
   private final OwnEntries ownEntries;
   private final EntryForwarder forwarder;
-  private final PendingChanges changes;
+  private final Requests requests;
   private final StepOutput out;
 
   ValueExecutor(ReplicaState replica, Proposer proposer, Requests requests) {
@@ -38,7 +38,7 @@ final class ValueExecutor {
     this.proposer = proposer;
     this.ownEntries = requests.ownEntries();
     this.forwarder = requests.forwarder();
-    this.changes = requests.changes();
+    this.requests = requests;
     this.out = replica.out();
   }
 
@@ -54,7 +54,7 @@ final class ValueExecutor {
     if (value.kind() == Value.Kind.CHANGE) {
       boolean tookEffect = before.version() != state.membership().version();
       proposer.membershipChanged(now);
-      changes.executed(instance, value.change(), tookEffect);
+      requests.changes().executed(instance, value.change(), tookEffect);
       if (tookEffect) {
         out.report(new Outcome.MembershipChanged(state.membership()));
       }

@@ -33,7 +33,7 @@ final class Window {
 
   private final Voters voters;
   private final long ownBit;
-  private final ArrayDeque<Open> open = new ArrayDeque<>();
+  private final ArrayDeque<Open> open = new ArrayDeque<>(1);
   private long next;
 
   Window(long first, Voters voters, int self) {
@@ -105,6 +105,17 @@ final class Window {
       return null;
     }
     return open.poll();
+  }
+
+  /** Whether a node has not accepted some open instance. */
+  boolean lacksVoteOf(int node) {
+    long bit = voters.bit(node);
+    for (Open each : open) {
+      if (!each.isAcceptedBy(bit)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.life.LifeEvent;
+import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
@@ -62,8 +63,15 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   /** Completes when the removal of the group is on disk. */
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
-  private RunLoop.@Nullable Timer timer;
-  private long timerAt;
+  /** When the replica needs a tick, as its last step has told. */
+  private long deadline = Grants.NEVER;
+
+  /*
+   * The times of the next timer and of a later one. Timers are not cancelled, because most deadlines
+   * are withdrawn or moved before they are due.
+   */
+  private long timerAt = Grants.NEVER;
+  private long laterTimerAt = Grants.NEVER;
 
   /** The reason for which the group halts as soon as it starts; null if it can start. */
   private @Nullable String fault;
@@ -292,6 +300,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   public void step(Event event) {
     take(event, null);
     readLostValues();
+    deadline = replica.nextDeadline();
     setTimer();
   }
 
@@ -476,24 +485,25 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     }
   }
 
-  @NotInlined
   private void setTimer() {
-    long next = replica.nextDeadline();
-    if (next == Long.MAX_VALUE || (timer != null && timerAt - next <= 0)) {
+    long next = deadline;
+    if (next == Grants.NEVER || (timerAt != Grants.NEVER && timerAt - next <= 0)) {
       return; // The present timer fires early enough, and then sets the next one.
     }
-    if (timer != null) {
-      timer.cancel();
-    }
+    laterTimerAt = timerAt == Grants.NEVER ? laterTimerAt : timerAt;
     timerAt = next;
-    timer = loop.at(next, this::timerFired);
+    loop.at(next, () -> timerFired(next));
   }
 
   /** Steps the replica if its deadline is over; most deadlines have moved by now. */
-  private void timerFired() {
-    timer = null;
-    long next = replica.nextDeadline();
-    if (next != Long.MAX_VALUE && next - clock.nanos() <= 0) {
+  private void timerFired(long at) {
+    if (at != timerAt) {
+      laterTimerAt = at == laterTimerAt ? Grants.NEVER : laterTimerAt;
+      return;
+    }
+    timerAt = laterTimerAt;
+    laterTimerAt = Grants.NEVER;
+    if (deadline != Grants.NEVER && deadline - clock.nanos() <= 0) {
       step(new Event.Tick());
     } else {
       setTimer();
@@ -519,6 +529,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
    */
   void drop(Runnable whenSynced) {
     take(new Event.Drop(), whenSynced);
+    deadline = Grants.NEVER;
   }
 
   /** Completes when the removal is on disk and no machine is called any more. Thread: any. */

@@ -316,17 +316,19 @@ public final class GroupView {
    * replica is stepped only in that case, since one heartbeat can name thousands of groups.
    *
    * @param boot the boot count of the peer
-   * @param mark the progress of the peer in this group
+   * @param mark the state of the peer in this group
    */
-  public boolean isNews(int peer, int boot, Heartbeats.GroupProgress mark) {
-    if (notVoting.contains(peer) == (mark.participation() == Participation.VOTES)
-        || mark.fastFailover() != (fastPeers.getOrDefault(peer, 0) == boot)) {
+  public boolean isNews(int peer, int boot, Heartbeats.GroupProgress mark, long itsChosenUpTo) {
+    if ((!notVoting.isEmpty() && notVoting.contains(peer))
+            == (mark.participation() == Participation.VOTES)
+        || mark.fastFailover()
+            != (!fastPeers.isEmpty() && fastPeers.getOrDefault(peer, 0) == boot)) {
       return true;
     }
     if (mark.participation() == Participation.ENDED) {
       return dispute != null || (!released && promised.node() == peer && promised.boot() == boot);
     }
-    return peers.upToAt(peer) < 0 || chosenUpTo < mark.chosenUpTo();
+    return peers.upToAt(peer) < 0 || chosenUpTo < itsChosenUpTo;
   }
 
   /** Returns whether the replica knows that a peer has learned an instance. */

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.cluster.PeerDirectory;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.controllers.masters.TieBreaker;
 import io.github.skywalker.paxos.controllers.versions.VersionRaiser;
@@ -414,8 +415,7 @@ final class HeartbeatLoop {
     }
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
     // Before the grant, which the health check reads first.
-    List<Heartbeats.GroupProgress> marks =
-        peerGroups.heard(from, fromBoot, heartbeat, isNew, clock.nanos());
+    List<HostedReplica> named = peerGroups.heard(from, fromBoot, heartbeat, isNew, clock.nanos());
     peerGroups.setCannotOpen(from, fromBoot, encoded.getCannotOpen());
     if (encoded.getIsLast()) {
       peerGroups.setClosed(from, fromBoot);
@@ -432,14 +432,15 @@ final class HeartbeatLoop {
       events.givenGrantChanged(from);
     }
     encoded.getWithdrawFromList().forEach(id -> withdraw(groups.get(id), from));
-    passToReplicas(from, fromBoot, marks);
+    passToReplicas(from, fromBoot, named);
   }
 
-  private void passToReplicas(int from, int fromBoot, List<Heartbeats.GroupProgress> marks) {
+  private void passToReplicas(int from, int fromBoot, List<HostedReplica> named) {
     boolean isWitness = grants.isWitness(from);
     boolean isQueued = events.hasReports(); // A new report must replace one that still waits.
     Map<Integer, Runnable> steps = new LinkedHashMap<>();
-    for (Heartbeats.GroupProgress mark : marks) {
+    for (HostedReplica hosted : named) {
+      Heartbeats.GroupProgress mark = hosted.state();
       Group group = groups.get(mark.group());
       if (group == null) {
         continue;
@@ -457,25 +458,26 @@ final class HeartbeatLoop {
       if (group.newMachines().isAnyNew()) {
         withNewMachines.add(group.id());
       }
-      if (isQueued || view.isNews(from, fromBoot, mark)) {
-        steps.put(mark.group(), () -> pass(group, from, fromBoot, mark));
+      if (isQueued || view.isNews(from, fromBoot, mark, hosted.chosenUpTo())) {
+        steps.put(mark.group(), () -> pass(group, from, fromBoot, hosted));
       } else {
-        pass(group, from, fromBoot, mark);
+        pass(group, from, fromBoot, hosted);
       }
     }
     events.reported(from, steps);
   }
 
-  private void pass(Group group, int from, int fromBoot, Heartbeats.GroupProgress mark) {
-    boolean isNews = group.view().isNews(from, fromBoot, mark);
+  private void pass(Group group, int from, int fromBoot, HostedReplica hosted) {
+    Heartbeats.GroupProgress mark = hosted.state();
+    long chosenUpTo = hosted.chosenUpTo();
+    boolean isNews = group.view().isNews(from, fromBoot, mark, chosenUpTo);
     if (!isNews
         && (mark.participation() == Participation.ENDED
-            || group.view().knowsProgress(from, mark.chosenUpTo()))) {
+            || group.view().knowsProgress(from, chosenUpTo))) {
       return;
     }
     Event.PeerChosen report =
-        new Event.PeerChosen(
-            from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
+        new Event.PeerChosen(from, fromBoot, chosenUpTo, mark.participation(), mark.fastFailover());
     GroupLoop replica = group.groupLoop();
     loops
         .mailboxOf(mark.group())

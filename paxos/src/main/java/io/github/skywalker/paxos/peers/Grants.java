@@ -236,7 +236,9 @@ public final class Grants {
    * if the machine was suspended since the grant was requested.
    */
   public synchronized long heldUntil(int peer, GrantStamp confirmed) {
-    for (Held each : held.getOrDefault(peer, List.of())) {
+    List<Held> all = held.getOrDefault(peer, List.of());
+    for (int i = 0; i < all.size(); i++) {
+      Held each = all.get(i);
       if (each.stamp.equals(confirmed)) {
         return each.sentNanos - awake > 0 ? each.until : Long.MIN_VALUE;
       }

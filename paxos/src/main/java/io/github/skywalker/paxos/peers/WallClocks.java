@@ -186,8 +186,11 @@ public final class WallClocks {
   /** Returns whether this node's clock agrees with those of a majority of the voters. */
   public boolean agree(int self, int[] voters, long ownMillis, long now) {
     int count = 0;
-    for (long ahead : ahead(self, voters, ownMillis, now)) {
-      count += Math.abs(ahead) <= MAX_DIFFERENCE_MILLIS ? 1 : 0;
+    for (int i = 0; i < voters.length && count <= voters.length / 2; i++) {
+      Reading reading = voters[i] == self ? null : others.get(voters[i]);
+      boolean isNear =
+          reading != null && Math.abs(ahead(reading, ownMillis, now)) <= MAX_DIFFERENCE_MILLIS;
+      count += voters[i] == self || isNear ? 1 : 0;
     }
     return count > voters.length / 2;
   }

@@ -315,7 +315,7 @@ class BadMessagesTest {
     assertEquals(GrantStamp.NONE, grants.stampOf(2));
     // Heartbeats still carry the news of a group after a peer has acknowledged a change that does
     // not exist.
-    heartbeats.changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
     for (long changeNumber : new long[] {2, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
       granted(heartbeats, now, 3, 1000, changeNumber);
       assertEquals(

@@ -66,7 +66,7 @@ class Phase2Test {
           new GroupTime(1, WallClocks.unused(), state),
           Shortages.unused(),
           out);
-  private final Requests requests = Requests.of(replica, acceptor, node -> false);
+  private final Requests requests = new Requests(replica, acceptor, grants);
   private final OwnEntries ownEntries = requests.ownEntries();
   private final PendingChanges changes = requests.changes();
   private final Learner learner =

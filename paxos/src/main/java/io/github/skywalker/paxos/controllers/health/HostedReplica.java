@@ -12,7 +12,6 @@ import io.github.skywalker.paxos.peers.VersionReport;
  * <p>Thread: heartbeat loop for changes, any for reading.
  */
 public final class HostedReplica {
-  /** The last report of more than numbers. Its own numbers are outdated. */
   private volatile GroupProgress state;
 
   private volatile long chosenUpTo;
@@ -42,7 +41,8 @@ public final class HostedReplica {
     this.lastAt = now;
   }
 
-  GroupProgress state() {
+  /** The last report of more than numbers. Its own numbers are outdated. */
+  public GroupProgress state() {
     return state;
   }
 

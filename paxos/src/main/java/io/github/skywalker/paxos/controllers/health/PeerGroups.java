@@ -110,9 +110,9 @@ public final class PeerGroups {
    * Takes the groups in a heartbeat.
    *
    * @param wasSilent whether the peer was not heard from within the lease
-   * @return the state of each group that the heartbeat names
+   * @return the replicas that the heartbeat names, also those that have ended
    */
-  public List<Heartbeats.GroupProgress> heard(
+  public List<HostedReplica> heard(
       int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent, long now) {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
@@ -123,7 +123,7 @@ public final class PeerGroups {
     }
     if (peer.boot > boot
         || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
-      return heartbeat.progress(); // A later heartbeat has overtaken this one.
+      return List.of(); // A later heartbeat has overtaken this one.
     }
     if (heartbeat.changeNumber() != Heartbeats.WITHHELD) { // Otherwise it replaces no earlier one.
       peer.lastSentNanos = heartbeat.sentNanos();
@@ -133,18 +133,19 @@ public final class PeerGroups {
     if (wasSilent) {
       peer.beginContact();
     }
+    List<HostedReplica> named =
+        new ArrayList<>(heartbeat.progress().size() + heartbeat.advances().size());
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
-      take(peer, mark, now);
+      named.add(take(peer, mark, now));
       if (!mark.versions().isNone()) {
         hasVersions = true;
       }
     }
-    List<Heartbeats.GroupProgress> named = new ArrayList<>(heartbeat.progress());
     for (Heartbeats.Advance advance : heartbeat.advances()) {
       HostedReplica hosted = peer.groups.get(advance.group());
       if (hosted != null) {
         advance(peer, hosted, advance.chosenUpTo(), advance.storedUpTo(), now);
-        named.add(hosted.state().at(advance.chosenUpTo(), advance.storedUpTo()));
+        named.add(hosted);
       }
     }
     if (heartbeat.isCurrent()) {
@@ -210,23 +211,24 @@ public final class PeerGroups {
     changes.publish(group);
   }
 
-  private void take(Peer peer, Heartbeats.GroupProgress mark, long now) {
+  private HostedReplica take(Peer peer, Heartbeats.GroupProgress mark, long now) {
     if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
       peer.groups.remove(mark.group());
       left(mark.group());
-      return;
+      return new HostedReplica(mark, peer.contact, now);
     }
     HostedReplica hosted = peer.groups.get(mark.group());
     if (hosted == null) {
-      peer.groups.put(mark.group(), new HostedReplica(mark, peer.contact, now));
+      hosted = new HostedReplica(mark, peer.contact, now);
+      peer.groups.put(mark.group(), hosted);
       reported.add(mark.group());
       changes.publish(mark.group());
-      return;
+      return hosted;
     }
     advance(peer, hosted, mark.chosenUpTo(), mark.storedUpTo(), now);
     Heartbeats.GroupProgress before = hosted.state();
     if (before.at(mark.chosenUpTo(), mark.storedUpTo()).equals(mark)) {
-      return; // Heartbeats also repeat the reports of idle groups.
+      return hosted; // Heartbeats also repeat the reports of idle groups.
     }
     hosted.setState(mark);
     if (before.participation() != mark.participation() || before.founders() != mark.founders()) {
@@ -234,6 +236,7 @@ public final class PeerGroups {
     } else {
       changes.progressed(mark.group());
     }
+    return hosted;
   }
 
   /** The progress of a peer concerns only a witness, which keeps the log for it. Rule W3. */
