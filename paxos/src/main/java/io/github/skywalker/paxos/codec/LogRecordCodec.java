@@ -165,7 +165,7 @@ public final class LogRecordCodec implements Write.Handler {
       throws IOException {
     State before =
         state == null
-            ? new State(true, 0, new Stamp(Ballot.ZERO, UNKNOWN, 0), NO_FOUNDERS)
+            ? new State(true, 0, NO_STAMP, NO_FOUNDERS)
             : readState(state);
     LogRecordCodec codec = new LogRecordCodec(group, new BuiltInState(before.founding()));
     return codec

@@ -22,6 +22,9 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   /** For how many retry periods a request of another node is a reason to contend. */
   private static final int DEMAND_PERIODS = 16;
 
+  /** With this step, seeds give the sequence of one generator, which no replica has to keep. */
+  static final long SEED_STEP = 0x9e3779b97f4a7c15L;
+
   private final Replica.Options options;
   private final BuiltInState state;
   private final Instances instances;
@@ -99,9 +102,8 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** A random delay of at most {@code maxElectionDelayNanos}. */
   long delay() {
-    SplittableRandom random = new SplittableRandom(seed);
-    long delay = random.nextLong(options.maxElectionDelayNanos() + 1);
-    seed = random.nextLong();
+    long delay = new SplittableRandom(seed).nextLong(options.maxElectionDelayNanos() + 1);
+    seed += SEED_STEP;
     return delay;
   }
 

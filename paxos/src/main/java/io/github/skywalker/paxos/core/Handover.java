@@ -115,9 +115,12 @@ final class Handover {
         suitable.add(peer.getKey());
       }
     }
-    SplittableRandom random = new SplittableRandom(seed);
-    seed = random.nextLong();
-    return suitable.isEmpty() ? best : suitable.get(random.nextInt(suitable.size()));
+    if (suitable.isEmpty()) {
+      return best;
+    }
+    int chosen = suitable.get(new SplittableRandom(seed).nextInt(suitable.size()));
+    seed += ElectionTimer.SEED_STEP;
+    return chosen;
   }
 
   /** The ballot is being released for the hand-over. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaLog {
 
   private final int group;
-  private final LogRecordCodec records;
+  private final BuiltInState state;
   private final LogStore store;
   private final LogWriter writer;
   private final LogHandoff handoff;
@@ -51,7 +51,7 @@ final class ReplicaLog {
       LogHandoff handoff,
       Consumer<IOException> failed) {
     this.group = group;
-    this.records = new LogRecordCodec(group, state);
+    this.state = state;
     this.store = store;
     this.writer = writer;
     this.handoff = handoff;
@@ -73,7 +73,7 @@ final class ReplicaLog {
     long hint = ready.writes.isEmpty() ? 0 : ready.writes.get(ready.writes.size() - 1).hint();
     handoff.append(
         writer,
-        records.of(ready.writes, stamp),
+        new LogRecordCodec(group, state).of(ready.writes, stamp),
         new Completion(replica.chosenUpTo(), hint, synced));
   }
 
@@ -116,7 +116,7 @@ final class ReplicaLog {
     var stamp = new LogRecordCodec.Stamp(Ballot.ZERO, LogRecordCodec.UNKNOWN, 0);
     appendedSteps++;
     writer.append(
-        records.of(List.of(new Write.Covered(instance, instance)), stamp),
+        new LogRecordCodec(group, state).of(List.of(new Write.Covered(instance, instance)), stamp),
         new Completion(instance, instance, () -> {}));
   }
 
@@ -138,7 +138,7 @@ final class ReplicaLog {
     var stamp = new LogRecordCodec.Stamp(losses.promised(), LogRecordCodec.UNKNOWN, 0);
     appendedSteps++;
     writer.append(
-        records.of(List.of(new Write.Promised(losses.promised(), false, upTo)), stamp),
+        new LogRecordCodec(group, state).of(List.of(new Write.Promised(losses.promised(), false, upTo)), stamp),
         new Completion(0, 0, () -> store.boundLoss(group, upTo)));
   }
 

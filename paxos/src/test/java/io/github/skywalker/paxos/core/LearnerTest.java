@@ -132,7 +132,7 @@ class LearnerTest {
     learner.heard(3, 4, now);
     assertEquals(5, learner.lack());
     learner.heard(3, 8, now);
-    assertEquals(7, shown.get(3), "what was shown to other threads never changes");
+    assertEquals(8, shown.get(3), "other threads see the numbers rise");
   }
 
   @Test
