@@ -169,7 +169,8 @@ public final class FormatUpgrade {
     UpgradeAnswer.Builder answer =
         UpgradeAnswer.newBuilder().setCall(asked.getCall()).setStepValue(asked.getStepValue());
     int format = asked.getFormat();
-    if (format > NodeDirectory.NEWEST_FORMAT) {
+    if (format > NodeDirectory.NEWEST_FORMAT
+        || (format < 2 && asked.getStep() != UpgradeStep.ASK)) {
       answer.setRefusal("this version does not know format " + format);
       send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
       return;

@@ -163,10 +163,7 @@ public final class LogRecordCodec implements Write.Handler {
    */
   public static LogRecord dropped(int group, @Nullable LogRecord state, long last)
       throws IOException {
-    State before =
-        state == null
-            ? new State(true, 0, NO_STAMP, NO_FOUNDERS)
-            : readState(state);
+    State before = state == null ? new State(true, 0, NO_STAMP, NO_FOUNDERS) : readState(state);
     LogRecordCodec codec = new LogRecordCodec(group, new BuiltInState(before.founding()));
     return codec
         .of(

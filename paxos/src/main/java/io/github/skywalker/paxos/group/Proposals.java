@@ -76,6 +76,7 @@ public final class Proposals {
   private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
+
   /** What the last view has shown. Thread: group loop. */
   private boolean hasManyUnexecuted;
 

@@ -138,7 +138,8 @@ final class ReplicaLog {
     var stamp = new LogRecordCodec.Stamp(losses.promised(), LogRecordCodec.UNKNOWN, 0);
     appendedSteps++;
     writer.append(
-        new LogRecordCodec(group, state).of(List.of(new Write.Promised(losses.promised(), false, upTo)), stamp),
+        new LogRecordCodec(group, state)
+            .of(List.of(new Write.Promised(losses.promised(), false, upTo)), stamp),
         new Completion(0, 0, () -> store.boundLoss(group, upTo)));
   }
 

@@ -228,7 +228,7 @@ final class ManagedVersionsTest {
 
     deploy(0, 1).ready().join();
     cluster.catalog(1).drain(cluster.id(3)).join();
-    cluster.awaitSettled(1, layout -> replicasOn(layout, cluster.id(3)) == 0);
+    cluster.awaitSettled(0, layout -> replicasOn(layout, cluster.id(3)) == 0);
     assertTrue(placesOfGroup().contains(0));
     assertEquals("a@1,b@1", valuesOf(cluster.node(0), "g"));
   }
