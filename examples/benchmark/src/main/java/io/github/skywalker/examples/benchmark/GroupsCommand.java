@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
     name = "groups",
     mixinStandardHelpOptions = true,
     description =
-        "Measures three processes with many managed groups: creation, idle cost, writes, and the"
-            + " return of a killed node; optionally beside SOFAJRaft.")
+        "Measures three processes with many managed groups: creation, idle cost, writes and their"
+            + " processor time, and the return of a killed node; optionally beside SOFAJRaft.")
 final class GroupsCommand implements Callable<Integer> {
   private static final Map<String, String> PEERS = Map.of("sofajraft", "JRaftTenants");
 
@@ -52,6 +52,12 @@ final class GroupsCommand implements Callable<Integer> {
       description =
           "load before the first rate; half of it passes before the idle cost; default 30s")
   private Duration warmup = Duration.ofSeconds(30);
+
+  @Option(
+      names = "--further-warmup",
+      paramLabel = "TIME",
+      description = "load between the first rate and the warm one; default 180s")
+  private Duration furtherWarmup = Duration.ofMinutes(3);
 
   @Option(
       names = "--duration",
@@ -87,7 +93,7 @@ final class GroupsCommand implements Callable<Integer> {
       for (int size : sizes) {
         String name = String.format(Locale.ROOT, "%s, %,d", system.getKey(), size);
         Map<Step, Double> figures = measure(name, system.getValue(), size);
-        for (Step step : List.of(Step.ALL_GROUPS, Step.RETURN)) {
+        for (Step step : List.of(Step.ALL_GROUPS, Step.WARM, Step.RETURN)) {
           Double rate = figures.get(step);
           if (rate != null) {
             rates
@@ -118,15 +124,23 @@ final class GroupsCommand implements Callable<Integer> {
     List<String> command = new ArrayList<>(program);
     command.addAll(
         List.of(
-            directory.toString(), Integer.toString(size), warmup.toString(), duration.toString()));
+            directory.toString(),
+            Integer.toString(size),
+            warmup.toString(),
+            furtherWarmup.toString(),
+            duration.toString()));
     Map<Step, Double> figures = new LinkedHashMap<>();
     try (ChildProcess worker = ChildProcess.start(command)) {
       for (Step step : Step.values()) {
         try {
-          double figure =
-              Double.parseDouble(worker.ask(step.name(), patience.plus(warmup).plus(duration)));
+          Duration longest =
+              patience.plus(step == Step.WARM ? furtherWarmup : warmup).plus(duration);
+          double figure = Double.parseDouble(worker.ask(step.name(), longest));
           figures.put(step, figure);
-          out.printf(Locale.ROOT, "  %-32s " + step.format + "%n", step.title, figure);
+          out.printf(
+              "  %-32s %s%n",
+              step.title,
+              Double.isNaN(figure) ? "unknown" : String.format(Locale.ROOT, step.format, figure));
         } catch (IOException failed) {
           out.printf("  %-32s failed: %s%n", step.title, failed.getMessage());
           break;

@@ -39,6 +39,7 @@ final class GroupsCommandTest {
             "--data=" + data,
             "--each-groups=20",
             "--warmup=1s",
+            "--further-warmup=1s",
             "--duration=1s",
             "--chart=" + chart,
             "--java-options=-Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
@@ -46,6 +47,11 @@ final class GroupsCommandTest {
     String figures =
         "(?s)skywalker, 20 groups.*random groups +[1-9].*returns +[1-9].*failed calls +0\\s";
     assertTrue(Pattern.compile(figures).matcher(text).find(), text);
+    String costs =
+        " +[1-9]\\S*\\s+processor time of a write, us +[1-9]\\S*\\s+application +[1-9]\\S*"
+            + "\\s+garbage collector +\\d\\S*\\s+compilers +\\d\\S*\\s+";
+    String earlyAndWarm = "random groups" + costs + "warm writes/s to random groups" + costs;
+    assertTrue(Pattern.compile(earlyAndWarm).matcher(text).find(), text);
     assertTrue(Files.readString(chart).contains(">skywalker, 20<"));
   }
 

@@ -10,7 +10,7 @@ final class TenantLoad {
   static final int VALUE_BYTES = 100;
 
   /** The writes of one load. */
-  record Figures(double perSecond, double longestSeconds, long failures) {}
+  record Figures(long executed, double perSecond, double longestSeconds, long failures) {}
 
   private final AtomicLong executed = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
@@ -44,6 +44,7 @@ final class TenantLoad {
     }
     window.acquireUninterruptibly(inFlight);
     return new Figures(
+        executed.get(),
         executed.get() * 1e9 / (System.nanoTime() - began),
         longestNanos.get() / 1e9,
         failures.get());

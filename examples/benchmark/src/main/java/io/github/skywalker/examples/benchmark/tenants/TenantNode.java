@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.benchmark.tenants;
 
 import io.github.skywalker.examples.benchmark.meter.LiveHeap;
+import io.github.skywalker.examples.benchmark.meter.ProcessorMeter;
+import io.github.skywalker.examples.benchmark.meter.ProcessorTimes;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** A node of a {@link TenantSystem} in a child process. */
 final class TenantNode implements Closeable {
@@ -47,6 +50,7 @@ final class TenantNode implements Closeable {
             Integer.parseInt(arguments.get(1)),
             arguments.subList(3, arguments.size()),
             Path.of(arguments.get(2)));
+    ProcessorMeter processor = new ProcessorMeter();
     out.println(ChildProcess.READY);
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -54,7 +58,7 @@ final class TenantNode implements Closeable {
       out.println(
           switch (line) {
             case "ready" -> isReady.getAsBoolean() ? 1 : 0;
-            case "cpu" -> ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+            case "cpu" -> processor.lap();
             case "heap" -> LiveHeap.bytes();
             default -> throw new IOException("Unknown request: " + line);
           });
@@ -62,22 +66,23 @@ final class TenantNode implements Closeable {
   }
 
   boolean isReady() throws IOException {
-    return ask("ready") == 1;
+    return ask("ready", Long::valueOf) == 1;
   }
 
-  long processorNanos() throws IOException {
-    return ask("cpu");
+  /** Returns the processor time since the last call. */
+  ProcessorTimes processorLap() throws IOException {
+    return ask("cpu", ProcessorTimes::parse);
   }
 
   /** Collects the garbage, and returns the size of the remaining objects. */
   long heapBytes() throws IOException {
-    return ask("heap");
+    return ask("heap", Long::valueOf);
   }
 
-  private long ask(String request) throws IOException {
+  private <T> T ask(String request, Function<String, T> parser) throws IOException {
     String answer = process.ask(request, PATIENCE);
     try {
-      return Long.parseLong(answer);
+      return parser.apply(answer);
     } catch (NumberFormatException ofJvm) {
       throw new IOException("A node has printed: " + answer, ofJvm);
     }

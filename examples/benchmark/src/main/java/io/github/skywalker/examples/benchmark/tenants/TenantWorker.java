@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.benchmark.tenants;
 
+import io.github.skywalker.examples.benchmark.meter.ProcessorTimes;
+import io.github.skywalker.examples.benchmark.meter.ProcessorTimes.Part;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.FreePorts;
 import java.io.BufferedReader;
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * The process with the client of a {@link TenantSystem}. It starts the nodes, and answers each
- * {@link Step} with its figure.
+ * {@link Step} with its figure, or with NaN if the figure is unknown.
  */
 public final class TenantWorker {
 
@@ -30,6 +32,15 @@ public final class TenantWorker {
     IDLE("idle nodes, % of a core", "%.1f"),
     HEAP("heap of a node, MiB", "%,.0f"),
     ALL_GROUPS("writes/s to random groups", "%,.0f"),
+    EARLY_COST("  processor time of a write, us", "%,.0f"),
+    EARLY_APPLICATION("    application", "%,.0f"),
+    EARLY_COLLECTOR("    garbage collector", "%,.0f"),
+    EARLY_COMPILERS("    compilers", "%,.0f"),
+    WARM("warm writes/s to random groups", "%,.0f"),
+    WARM_COST("  processor time of a write, us", "%,.0f"),
+    WARM_APPLICATION("    application", "%,.0f"),
+    WARM_COLLECTOR("    garbage collector", "%,.0f"),
+    WARM_COMPILERS("    compilers", "%,.0f"),
     ONE_GROUP("writes/s to one group", "%,.0f"),
     KILL("writes/s after a kill", "%,.0f"),
     RETURN("writes/s while the node returns", "%,.0f"),
@@ -58,6 +69,7 @@ public final class TenantWorker {
   private final Path directory;
   private final int groups;
   private final Duration warmup;
+  private final Duration furtherWarmup;
   private final Duration duration;
   private final List<String> addresses =
       FreePorts.find(NODES).stream().map(port -> "127.0.0.1:" + port).toList();
@@ -66,20 +78,25 @@ public final class TenantWorker {
   private double readySeconds;
   private double longestSeconds;
 
+  // The last measurement of a rate after a warm-up.
+  private ProcessorTimes nodeTimes = ProcessorTimes.NONE;
+  private long writes;
+
   private TenantWorker(TenantSystem system, List<String> arguments) {
     this.system = system;
     this.directory = Path.of(arguments.get(0));
     this.groups = Integer.parseInt(arguments.get(1));
     this.warmup = Duration.parse(arguments.get(2));
-    this.duration = Duration.parse(arguments.get(3));
+    this.furtherWarmup = Duration.parse(arguments.get(3));
+    this.duration = Duration.parse(arguments.get(4));
   }
 
   /**
    * Runs this process as a worker or as one of its nodes, until its standard input ends.
    *
    * @param system is the main class of the process
-   * @param arguments for a worker: the directory, the number of groups, the warm-up and the
-   *     duration
+   * @param arguments for a worker: the directory, the number of groups, the warm-up, the further
+   *     warm-up and the duration
    */
   public static void serve(TenantSystem system, String[] arguments, PrintStream out)
       throws IOException {
@@ -135,6 +152,11 @@ public final class TenantWorker {
       case IDLE -> idle();
       case HEAP -> nodes.get(0).heapBytes() / (double) (1 << 20);
       case ALL_GROUPS -> afterWarmup(client, groups, warmup);
+      case WARM -> afterWarmup(client, groups, furtherWarmup);
+      case EARLY_COST, WARM_COST -> microsPerWrite((double) nodeTimes.totalNanos());
+      case EARLY_APPLICATION, WARM_APPLICATION -> microsPerWrite(nodeTimes.nanos(Part.APPLICATION));
+      case EARLY_COLLECTOR, WARM_COLLECTOR -> microsPerWrite(nodeTimes.nanos(Part.COLLECTOR));
+      case EARLY_COMPILERS, WARM_COMPILERS -> microsPerWrite(nodeTimes.nanos(Part.COMPILERS));
       case ONE_GROUP -> afterWarmup(client, 1, duration);
       case KILL -> kill(client);
       case RETURN -> restart(client);
@@ -180,23 +202,33 @@ public final class TenantWorker {
 
   private double idle() throws IOException {
     pause(warmup.dividedBy(2));
-    long before = processorNanos();
+    var unused = processorLap();
     long began = System.nanoTime();
     pause(duration);
-    return 100.0 * (processorNanos() - before) / (System.nanoTime() - began);
+    return 100.0 * processorLap().totalNanos() / (System.nanoTime() - began);
   }
 
-  private long processorNanos() throws IOException {
-    long sum = 0;
+  /** Returns the processor time of all nodes since the last call. */
+  private ProcessorTimes processorLap() throws IOException {
+    ProcessorTimes sum = ProcessorTimes.NONE;
     for (TenantNode node : nodes) {
-      sum += node.processorNanos();
+      sum = sum.plus(node.processorLap());
     }
     return sum;
   }
 
-  private double afterWarmup(TenantSystem.Tenants client, int targets, Duration time) {
-    var unused = write(client, targets, MANY, time);
-    return write(client, targets, MANY, duration).perSecond();
+  private double afterWarmup(TenantSystem.Tenants client, int targets, Duration time)
+      throws IOException {
+    var unusedFigures = write(client, targets, MANY, time);
+    var unusedTimes = processorLap();
+    TenantLoad.Figures figures = write(client, targets, MANY, duration);
+    nodeTimes = processorLap();
+    writes = figures.executed();
+    return figures.perSecond();
+  }
+
+  private double microsPerWrite(double nanos) {
+    return writes == 0 ? Double.NaN : nanos / 1e3 / writes;
   }
 
   private TenantLoad.Figures write(
