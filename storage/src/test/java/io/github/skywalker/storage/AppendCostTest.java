@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The work of the log writer for an append does not depend on the number of groups. */
+@Tag("real-time")
 final class AppendCostTest {
   private static final int GROUPS = 2000;
 
@@ -57,7 +58,6 @@ final class AppendCostTest {
   }
 
   @Test
-  @Tag("real-time")
   void aRecordAllocatesLittle(@TempDir Path directory) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     JournalOptions options = new JournalOptions(8 << 20, 0, false);

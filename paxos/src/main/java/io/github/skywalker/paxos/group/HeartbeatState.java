@@ -10,17 +10,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HeartbeatState {
 
-  /** What the next heartbeat must tell. Each kind includes the ones before it. */
+  /** What the next heartbeat must tell. A state includes the progress. */
   public enum News {
-    NONE,
     /** The replica may have learned or stored further values, or has got a read. */
     PROGRESS,
     /** Any other part of its report may have changed. */
     STATE
   }
 
-  private static final News[] KINDS = News.values();
+  private static final int HAS_PROGRESS = 1;
+  private static final int HAS_STATE = 2;
 
+  /** 0 without news. */
   private final AtomicInteger news = new AtomicInteger();
 
   /** The peers whose group with this id has other founding members; never changed, but replaced. */
@@ -49,12 +50,13 @@ public final class HeartbeatState {
 
   /** Notes news for the next heartbeat. Returns true if there was none before. */
   public boolean add(News kind) {
-    return news.get() < kind.ordinal() && news.getAndAccumulate(kind.ordinal(), Math::max) == 0;
+    int level = kind == News.STATE ? HAS_STATE : HAS_PROGRESS;
+    return news.get() < level && news.getAndAccumulate(level, Math::max) == 0;
   }
 
-  /** Returns the news since the last call. Thread: heartbeat loop. */
+  /** Returns and clears the news of a group that has any. Thread: heartbeat loop. */
   public News take() {
-    return KINDS[news.getAndSet(0)];
+    return news.getAndSet(0) == HAS_STATE ? News.STATE : News.PROGRESS;
   }
 
   public boolean hasNews() {
