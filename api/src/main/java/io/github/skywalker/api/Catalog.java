@@ -171,9 +171,9 @@ public interface Catalog {
   }
 
   /**
-   * Returns the {@link #overview} with at least the first groups by id, and sums over all groups.
-   * Use it for a page: its cost grows only with the groups that it contains, and those that have
-   * changed since the last call.
+   * Returns the {@link #overview} with at least the first groups by id and by {@linkplain
+   * Layout#NAME_ORDER name}, and sums over all groups. Use it for a page: its cost grows only with
+   * the groups that it contains, and those that have changed since the last call.
    *
    * @param first the number of groups; none are added if it is not positive
    */

@@ -411,7 +411,7 @@ public interface ClusterControl {
 
   /**
    * Selects some groups of a node, because there can be thousands. Groups with a problem come
-   * first, then the others by id.
+   * first, then the others by {@linkplain Layout#NAME_ORDER name}, or by id if they are static.
    *
    * @param search a number that the id of the group begins with, or a text that its problem
    *     contains, ignoring case; empty for all groups

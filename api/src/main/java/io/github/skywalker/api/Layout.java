@@ -1,6 +1,7 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ public record Layout(
     boolean isPaused,
     List<String> notes,
     List<RoundTrip> roundTrips) {
+  /** Orders names as people do: {@code tenant-2} comes before {@code tenant-10}. */
+  public static final Comparator<String> NAME_ORDER = NameOrder::compare;
+
   /** Copies the lists. */
   public Layout {
     nodes = List.copyOf(nodes);
@@ -92,6 +96,7 @@ public record Layout(
    *     catalog
    * @param volume its disk; empty if it has not reported one
    * @param isWitness whether it only votes; see {@link NodeOptions#witness}
+   * @param absence present while it is down
    */
   public record Host(
       Member member,
@@ -100,7 +105,20 @@ public record Layout(
       boolean isUp,
       int replicas,
       Optional<Volume> volume,
-      boolean isWitness) {
+      boolean isWitness,
+      Optional<Absence> absence) {
+    /** Creates a node without an absence. */
+    public Host(
+        Member member,
+        String zone,
+        State state,
+        boolean isUp,
+        int replicas,
+        Optional<Volume> volume,
+        boolean isWitness) {
+      this(member, zone, state, isUp, replicas, volume, isWitness, Optional.empty());
+    }
+
     /** Creates a full node. */
     public Host(
         Member member,
@@ -117,6 +135,15 @@ public record Layout(
       this(member, zone, state, isUp, replicas, Optional.empty());
     }
   }
+
+  /**
+   * The time for which a node has been down, as this node has seen it since its own start.
+   *
+   * @param untilReplacement the time until the cluster stops waiting for the node; zero if it has.
+   *     Its replicas then move to the nodes that can take them. Empty while too many nodes are down
+   *     for that; see {@link Layout#notes}.
+   */
+  public record Absence(Duration duration, Optional<Duration> untilReplacement) {}
 
   /**
    * The volume of a node's data directory.

@@ -175,6 +175,11 @@ final class ManagedHealth implements HealthCheck.Managed {
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
-    return layouts.of(cluster.id(), shown, notes, nearest.zones().all());
+    return layouts.of(
+        cluster.id(),
+        shown,
+        notes,
+        nearest.zones().all(),
+        node -> outages.absenceOf(node, clock.nanos()));
   }
 }

@@ -165,7 +165,7 @@ final class ClusterWatch {
     state.put(
         "nodes",
         answers.stream()
-            .map(answer -> json(answer, figures.get(answer.node.nodeId()), layout))
+            .map(answer -> json(answer, figures.get(answer.node.nodeId()), layout, now))
             .toList());
     state.put("feeds", FeedTables.json(reports, catalog));
     latest = state;
@@ -188,19 +188,28 @@ final class ClusterWatch {
 
   private static Map<String, Object> json(Problem problem, UnaryOperator<String> names) {
     return Map.of(
-        "level", problem.level().name(),
-        "title", names.apply(problem.title()),
-        "reason", names.apply(problem.reason()),
-        "advice", problem.advice());
+        "level",
+        problem.level().name(),
+        "title",
+        names.apply(problem.title()),
+        "reason",
+        names.apply(problem.reason()),
+        "advice",
+        problem.advice(),
+        "downNodes",
+        problem.downNodes());
   }
 
   private Map<String, Object> json(
-      Answer answer, @Nullable Figures figures, @Nullable Layout layout) {
+      Answer answer, @Nullable Figures figures, @Nullable Layout layout, long now) {
     int id = answer.node.nodeId();
     Map<String, Object> json = new TreeMap<>();
     json.put("id", id);
     json.put("witness", node.control().isWitness(id) || (layout != null && layout.isWitness(id)));
     json.put("address", address(answer.node));
+    if (layout != null) {
+      json.putAll(Absences.json(layout, id, now));
+    }
     NodeReport report = answer.report;
     if (report == null || figures == null) {
       json.put("state", "MISSING");

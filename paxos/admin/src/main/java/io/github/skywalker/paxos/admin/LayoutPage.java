@@ -51,7 +51,10 @@ final class LayoutPage {
                     host == 0
                         || group.hasMember(host)
                         || group.move().filter(move -> move.to() == host).isPresent())
-            .sorted(Comparator.comparingInt(LayoutPage::urgency).reversed())
+            .sorted(
+                Comparator.comparingInt(LayoutPage::urgency)
+                    .reversed()
+                    .thenComparing(Layout.Group::name, Layout.NAME_ORDER))
             .toList();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("notes", rows.notes());

@@ -22,8 +22,13 @@ import java.util.stream.Collectors;
  * @param title the problem in one sentence
  * @param reason the details; may be empty
  * @param advice the next step for the operator
+ * @param downNodes the nodes whose outages the page shows with the problem
  */
-record Problem(Level level, String title, String reason, String advice) {
+record Problem(Level level, String title, String reason, String advice, List<Integer> downNodes) {
+
+  Problem(Level level, String title, String reason, String advice) {
+    this(level, title, reason, advice, List.of());
+  }
 
   /** The urgency of a problem. */
   enum Level {
@@ -171,7 +176,8 @@ record Problem(Level level, String title, String reason, String advice) {
                     Level.ERROR,
                     count(hosts, "node is", "nodes are") + " down in zone " + zone + ".",
                     names(hosts, host -> Address.of(host.member()).toString()),
-                    "Start such a node again, or drain it if it will not return.")));
+                    "Start such a node again, or drain it if it will not return.",
+                    hosts.stream().limit(MAX_NAMES).map(host -> host.member().nodeId()).toList())));
     List<Layout.Group> lacking =
         layout.groups().stream().filter(Layout.Group::lacksReplicas).toList();
     if (!lacking.isEmpty()) {
@@ -180,8 +186,8 @@ record Problem(Level level, String title, String reason, String advice) {
               Level.WARNING,
               count(lacking, "group lacks", "groups lack") + " replicas.",
               names(lacking, Problem::name),
-              "The cluster creates them if it has enough nodes. For a node that is down, it waits"
-                  + " for ManagedOptions.replaceAfter."));
+              "The cluster creates them if it has enough nodes. It first waits some time for a node"
+                  + " that is down."));
     }
     if (layout.isPaused()) {
       problems.add(

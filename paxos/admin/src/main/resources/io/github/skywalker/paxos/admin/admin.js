@@ -34,6 +34,13 @@ function uptime(seconds) {
   return seconds < 2 * 86_400 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;
 }
 
+/** Returns a time of day, with its date unless that is today. */
+function clock(millis) {
+  const time = new Date(millis);
+  return time.toDateString() === new Date().toDateString() ? time.toLocaleTimeString() : time.toLocaleString();
+}
+
+const byName = new Intl.Collator("en", { numeric: true }).compare;
 const rate = value => `${number(value)}/s`;
 const count = value => plain.format(value);
 rate.top = value => round(value, 10);
@@ -127,8 +134,9 @@ async function load() {
 
 function show(state) {
   document.querySelector("main").hidden = false;
-  nodes = state.nodes;
   isManaged = state.managed;
+  nodes = state.nodes.sort((a, b) => (isManaged && byName(a.address, b.address)) || a.id - b.id);
+  showView();
   text($("groups-title"), isManaged ? "Groups of one node" : "Groups");
   const errors = state.problems.filter(problem => problem.level === "ERROR").length;
   document.title = `${errors ? `(${errors}) ` : ""}${state.cluster || "Skywalker"}`;
@@ -136,7 +144,8 @@ function show(state) {
   text($("seen"), `Page of ${nodeName(state.self, "node ")}, at ${new Date(state.at).toLocaleTimeString()}`);
   showSummary(state, errors);
   $("well").hidden = state.problems.length > 0;
-  match($("problems"), state.problems, problem => problem.title + problem.reason, createProblem, () => {});
+  match($("problems"), state.problems, problem => problem.title + problem.reason, createProblem,
+    (item, problem) => showAbsences(item, problem, state.at));
   const names = new Map(nodes.map(node => [node.id, nodeName(node.id, "Node ")]));
   charts.forEach(chart => chart.update(samples, names));
   match($("nodes").tBodies[0], nodes, node => node.id, () => row($("nodes"), 9), showNode);
@@ -151,6 +160,7 @@ function show(state) {
   $("off").hidden = state.actions;
   $("unlock").hidden = !state.actions || token() !== "";
   $("on").hidden = !state.actions || token() === "";
+  $("group-actions").hidden = $("on").hidden;
 }
 
 function showSummary(state, errors) {
@@ -170,7 +180,26 @@ function createProblem(problem) {
     element("span", "level", { error: "Error", warning: "Warning", note: "Note" }[level]),
     element("span", "title", problem.title),
     element("p", "reason", problem.reason),
+    element("p", "absences"),
     element("p", "advice", problem.advice));
+}
+
+function downSince(id) {
+  const since = nodes.find(node => node.id === id)?.downSince;
+  return since ? `down since ${clock(since)}` : "";
+}
+
+/** Adds a line for each node that a problem reports as down. The lines replace the list in its reason, unless that has more nodes. */
+function showAbsences(item, problem, now) {
+  const down = nodes.filter(node => node.downSince && problem.downNodes.includes(node.id));
+  text(item.querySelector(".absences"), down.map(node => `${node.address} has been ${downSince(node.id)}. ${replacement(node, now)}`).join("\n"));
+  item.querySelector(".reason").hidden = down.length > 0 && down.length === problem.downNodes.length && !problem.reason.endsWith("…");
+}
+
+function replacement(node, now) {
+  if (node.notReplaced) return `Its replicas are not replaced, because ${node.notReplaced}.`;
+  if (!node.replacedAt) return "It has no replicas.";
+  return node.replacedAt > now ? `Its replicas will be replaced at ${clock(node.replacedAt)}.` : "Its replicas are being replaced where another node can take them.";
 }
 
 const STATES = {
@@ -182,15 +211,16 @@ const STATES = {
 
 function showNode(line, node) {
   const [id, state, leads, proposals, latency, lag, log, disk, since] = line.cells;
-  fill(id, `${node.witness ? "Witness" : "Node"} ${node.id}`, node.address);
-  fill(state, STATES[node.state][0], node.version ?? "");
+  const kind = `${node.witness ? "Witness" : "Node"} ${node.id}`;
+  fill(id, isManaged ? node.address : kind, isManaged ? kind : node.address);
+  fill(state, STATES[node.state][0], node.version ?? downSince(node.id));
   state.firstElementChild.firstElementChild.className = STATES[node.state][1];
   const figures = node.figures;
   if (!figures) {
     [leads, proposals, latency, lag, log, disk, since].forEach(cell => fill(cell, "–"));
     return;
   }
-  fill(leads, node.witness ? "–" : count(node.masters), `${node.witness ? "votes in" : "of"} ${count(node.groups)} groups`);
+  fill(leads, node.witness ? "–" : count(node.masters), `${node.witness ? "votes in" : "of"} ${counted(node.groups, "group")}`);
   fill(proposals, figures[0] === null ? "–" : rate(figures[0]));
   fill(latency, figures[2] === null ? "–" : duration(figures[2]), figures[1] === null ? "" : `median ${duration(figures[1])}`);
   fill(lag, count(figures[3]));
@@ -362,7 +392,7 @@ $("unlock").addEventListener("submit", async event => {
     sessionStorage.setItem("token", secret);
     $("token").value = "";
     await refresh();
-    $("balance").focus();
+    $("lock").focus();
   } catch (failure) {
     tell(`This node does not answer: ${failure.message}`);
   }
@@ -412,6 +442,32 @@ $("operate").addEventListener("submit", async event => {
   await refresh();
 });
 
+/* The menu. The address names the view, so that links and the browser's history work. */
+
+let view = "overview";
+
+function showView() {
+  document.querySelectorAll(".managed").forEach(part => { part.hidden = !isManaged; });
+  const links = [...$("menu").children];
+  const current = links.find(link => link.hash === location.hash && !link.hidden) ?? links[0];
+  view = current.hash.slice("#/".length);
+  links.forEach(link => link === current ? link.setAttribute("aria-current", "page") : link.removeAttribute("aria-current"));
+  document.querySelectorAll(".view").forEach(part => { part.hidden = part.id !== `${view}-view`; });
+}
+
+/** Loads the data that only the present view shows. */
+const loadView = () => Promise.all([
+  view === "groups" && loadGroups(),
+  isManaged && (view === "groups" || view === "zones") && loadLayout(),
+  isManaged && view === "activity" && loadHolders(),
+]);
+
+window.addEventListener("hashchange", () => {
+  showView();
+  scrollTo(0, 0);
+  refresh();
+});
+
 /* Updates. */
 
 let lastAnswer = 0;
@@ -419,7 +475,7 @@ let lastAnswer = 0;
 async function refresh() {
   try {
     await load();
-    if (nodes.length) await Promise.all([loadGroups(), isManaged && loadLayout(), isManaged && loadHolders()]);
+    if (nodes.length) await loadView();
     if (!operations.length) await loadOperations();
     lastAnswer = Date.now();
     $("live").className = "badge good";

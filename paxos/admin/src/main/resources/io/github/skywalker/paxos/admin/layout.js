@@ -26,7 +26,6 @@ async function loadLayout() {
     placement.first = 0;
     return loadLayout();
   }
-  $("layout").hidden = false;
   const zones = [...new Set(layout.nodes.map(node => node.zone))];
   showZones(zones, layout.nodes);
   showRoundTrips(zones, layout.roundTrips);
@@ -42,7 +41,7 @@ function showZones(zones, hosts) {
   match($("zones"), zones, zone => zone,
     zone => element("div", "zone", "", element("h3", "", zone), element("p", "quiet"), element("div", "hosts")),
     (box, zone) => {
-      const own = hosts.filter(host => host.zone === zone).sort((a, b) => a.address.localeCompare(b.address, "en", { numeric: true }));
+      const own = hosts.filter(host => host.zone === zone).sort((a, b) => byName(a.address, b.address));
       const replicas = own.reduce((sum, host) => sum + host.replicas, 0);
       text(box.children[1], `${own.filter(host => host.up).length} of ${counted(own.length, "node")} up, ${counted(replicas, "replica")}`);
       match(box.children[2], own, host => host.node, createHost, (button, host) => showHost(button, host, most));
@@ -75,13 +74,14 @@ function showHost(button, host, most) {
   }
   text(space, [host.capacityBytes && `${bytes(host.freeBytes)} of ${bytes(host.capacityBytes)} free`,
     host.groupBytes && `groups ${bytes(host.groupBytes)}`].filter(Boolean).join("\n"));
-  text(state, [host.witness && "witness", !host.up && "down", leaving, host.fillingUp && "filling up", host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
+  text(state, [host.witness && "witness", !host.up && (downSince(host.node) || "down"), leaving, host.fillingUp && "filling up", host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
     ...host.obstacle ?? []].filter(Boolean).join(", "));
   button.title = `Node ${host.node} at ${host.address}: ${numbers.textContent}\n${space.textContent}`.trim();
 }
 
 function selectHost(node) {
   placement.node = node;
+  if (node) location.hash = "#/groups";
   showPlacementFrom(0);
 }
 

@@ -119,14 +119,17 @@ final class AdminPageTest {
     String address = open(nodes.get(0));
     awaitHealthy();
     browser.await("samples.length >= 5");
+    browser.show("activity");
     browser.await("document.querySelectorAll('#background .bar').length === 21");
     browser.await("/\\d of \\d+ %/.test(" + textOf("background") + ")");
-    picture("1-wide", 1280, 1500);
+    browser.show("overview");
+    picture("1-wide", 1280, 1000);
 
     third.destroyForcibly().waitFor();
     browser.await(textOf("problems") + ".includes('Node 3 does not answer.')");
     browser.await(textOf("answering") + " === '2 of 3'");
     browser.await(textOf("nodes") + ".includes('No answer')");
+    browser.show("groups");
     browser.await("document.querySelectorAll('#groups .down').length === 20");
     browser.await(textOf("groups") + ".includes('3 no answer')");
     picture("2-killed", 1280, 1500);
@@ -141,6 +144,7 @@ final class AdminPageTest {
     browser.await("document.querySelectorAll('#problems .error').length === 0");
     browser.await("document.querySelectorAll('#groups .down').length === 0");
     String kept = browser.run("return samples.length");
+    browser.open("about:blank");
     browser.open(address);
     browser.await("samples.length >= " + kept);
     browser.setScreen(390, 844, true, true);
@@ -161,10 +165,12 @@ final class AdminPageTest {
   void theKeyboardIsEnough() throws Exception {
     open(nodes.get(1));
     awaitHealthy();
+    browser.type(TAB + TAB + ENTER); // A static cluster has no entry for zones.
+    browser.await("$('groups').checkVisibility() && !$('nodes').checkVisibility()");
     browser.await("document.querySelectorAll('#groups tbody tr').length === 20");
     focusWithTab("token");
     browser.type(TOKEN + ENTER);
-    browser.await("document.activeElement.id === 'balance'");
+    browser.await("document.activeElement.id === 'lock'");
     assertFalse(
         browser.run("return getComputedStyle(document.activeElement).outlineStyle").equals("none"));
 
@@ -204,6 +210,8 @@ final class AdminPageTest {
     browser.type("23");
     browser.await("document.querySelectorAll('#groups tbody tr').length === 1");
 
+    browser.run("history.back()");
+    browser.await("$('charts').checkVisibility()");
     browser.run("document.querySelector('.chart svg').focus()");
     browser.type("\uE012"); // Left arrow.
     browser.await("document.querySelector('.chart h3 span').innerText !== ''");
@@ -213,6 +221,7 @@ final class AdminPageTest {
   void theFormRunsEveryOperationAndAsksBeforeADestructiveOne() throws Exception {
     open(nodes.get(0));
     awaitHealthy();
+    browser.show("operations");
     browser.await("$('operation').options.length === " + Operations.ALL.size());
     assertEquals("false", browser.run("return document.body.textContent.includes('journey')"));
     submit("check-stop", "id", "2");
@@ -267,6 +276,7 @@ final class AdminPageTest {
 
     browser.await(textOf("cluster") + " === '" + CLUSTER + "'");
     browser.await(textOf("problems") + ".includes('IllegalStateException')");
+    browser.show("groups");
     browser.await(textOf("groups") + ".includes('IllegalStateException')");
     assertEquals("false", browser.run("return document.body.innerText.includes('fail with')"));
     browser.run("sessionStorage.setItem('token', '" + TOKEN + "')");
@@ -276,7 +286,8 @@ final class AdminPageTest {
     browser.await(textOf("groups") + ".includes('" + NodeProcess.FATAL + "')");
     assertEquals("1", browser.run("return document.images.length"), "Only the icon");
     assertEquals("4", browser.run("return document.scripts.length"));
-    assertEquals("true", browser.run("return $('layout').hidden"), "The cluster is static");
+    assertEquals(
+        "true", browser.run("return !$('placement').checkVisibility()"), "The cluster is static");
     assertEquals("[]", browser.errors());
     picture("7-halted", 1280, 1900);
   }

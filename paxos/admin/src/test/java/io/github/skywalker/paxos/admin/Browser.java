@@ -128,6 +128,14 @@ final class Browser {
     post(session + "/url", Map.of("url", page));
   }
 
+  /** Selects an entry of the admin page's menu, and waits for its view. */
+  void show(String view) throws Exception {
+    String link = "document.querySelector('#menu a[href=\"#/" + view + "\"]')";
+    await(link + ".checkVisibility()");
+    run(link + ".click()");
+    await("document.getElementById('" + view + "-view').checkVisibility()");
+  }
+
   /** Runs a function body in the page, and returns its result as text. */
   String run(String script) throws Exception {
     JsonElement result =

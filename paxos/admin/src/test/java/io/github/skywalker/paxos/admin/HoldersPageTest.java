@@ -42,6 +42,7 @@ final class HoldersPageTest {
               cluster.startFirst(3).node(0), AdminOptions.onLoopback(0).withToken(TOKEN))) {
         browser.setScreen(1280, 900, false, false);
         browser.open("http://127.0.0.1:" + server.address().getPort() + "/");
+        browser.show("activity");
         browser.await("$('live').innerText === 'Live' && $('holders').parentElement.hidden");
         cluster.node(0).group("jobs").create(Coordination.TYPE, 3).join();
         awaitText("holders-note", "Nobody leads.");

@@ -16,6 +16,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.EffectsMachine;
 import io.github.skywalker.paxos.FragileMachine;
@@ -88,7 +89,8 @@ final class ManagedPageTest {
   }
 
   private void awaitText(String id, String text) throws Exception {
-    browser.await("$('" + id + "').innerText.includes('" + text + "')");
+    browser.await(
+        "$('" + id + "').checkVisibility() && $('" + id + "').innerText.includes('" + text + "')");
   }
 
   private void awaitCount(String selector, int count) throws Exception {
@@ -143,7 +145,9 @@ final class ManagedPageTest {
     int group = cluster.catalog(0).createGroup("shop", EffectsMachine.TYPE, 2).join();
     cluster.catalog(0).createGroup(NAME, EffectsMachine.TYPE, 1).join();
     open(cluster.node(1));
+    browser.show("groups");
     awaitText("placement", "shop");
+    browser.show("activity");
     browser.await("$('consumers').parentElement.hidden && $('targets').parentElement.hidden");
 
     GroupFeed feed = node.feeds().group("shop");
@@ -180,6 +184,70 @@ final class ManagedPageTest {
     picture("feeds", 1280, 3600);
     browser.setScreen(390, 844, true, false);
     browser.await("document.documentElement.scrollWidth <= 390");
+    assertEquals("[]", browser.errors());
+  }
+
+  private void awaitFirstNames(String table, List<String> names) throws Exception {
+    String cells = "[...document.querySelectorAll('#" + table + " tbody th > span > span')]";
+    browser.await(
+        cells
+            + ".slice(0, "
+            + names.size()
+            + ").map(name => name.textContent).join() === '"
+            + String.join(",", names)
+            + "'");
+  }
+
+  @Test
+  void theGroupsAreOrderedByNameAcrossPages() throws Exception {
+    Node node = cluster.startFirst(3).node(0);
+    node.shards("tenants").create(ManagedCluster.TYPE, 24, 3).get(60, TimeUnit.SECONDS);
+    node.group("ledger").create(ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    cluster.awaitSettled(0, layout -> true);
+    open(node);
+    browser.show("groups");
+    List<String> names = new ArrayList<>(List.of("(catalog)", "ledger"));
+    names.addAll(new Shard("tenants", 0, 24).allGroups());
+
+    for (String table : List.of("placement", "groups")) {
+      awaitFirstNames(table, names.subList(0, 20));
+    }
+    picture("groups", 1280, 1400);
+    browser.run("$('placement-next').click(); $('next').click()");
+    for (String table : List.of("placement", "groups")) {
+      awaitFirstNames(table, names.subList(20, 26));
+    }
+  }
+
+  @Test
+  void thePageTellsSinceWhenANodeIsDownAndWhenItsReplicasAreReplaced() throws Exception {
+    cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofMinutes(20));
+    Node node = cluster.startFirst(3).node(0);
+    node.group("tenant-1").create(ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    open(node);
+    long before = System.currentTimeMillis();
+
+    cluster.stop(1);
+
+    awaitText("problems", cluster.address(1) + " has been down since ");
+    awaitText("problems", "Its replicas are not replaced, because no other node can take them.");
+    awaitText("nodes", "down since ");
+    String down = "nodes.find(node => node.downSince)";
+    long since = Long.parseLong(browser.run("return String(" + down + ".downSince)"));
+    assertTrue(before <= since && since <= System.currentTimeMillis(), before + ", " + since);
+
+    cluster.start(3);
+    awaitText("problems", "Its replicas will be replaced at ");
+    String wait = browser.run("return " + down + ".replacedAt - " + down + ".downSince");
+    assertEquals(20 * 60_000.0, Double.parseDouble(wait), 2);
+    assertEquals("false", browser.run("return document.body.innerText.includes('replaceAfter')"));
+    picture("down", 1280, 1400);
+    browser.setScreen(390, 844, true, true);
+    browser.await("document.documentElement.scrollWidth <= 390");
+    picture("down-phone", 390, 1100);
+
+    cluster.start(1);
+    browser.await("!document.body.innerText.includes('down since')");
     assertEquals("[]", browser.errors());
   }
 
@@ -221,6 +289,7 @@ final class ManagedPageTest {
       catalog.createGroup("tenant-" + i, ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
     }
     open(cluster.node(0));
+    browser.show("zones");
     awaitCount(".zone", 3);
     awaitCount(".host", 6);
     awaitCount("#placement .master", 5);
@@ -228,8 +297,10 @@ final class ManagedPageTest {
     awaitText("moving", "No move is in progress.");
     awaitCount(".disk:not([hidden])", 6);
     awaitText("zones", " free\\ngroups 4.88 MiB");
-    awaitText("placement", "4.88 MiB");
     awaitText("round-trips", " ms");
+    browser.show("groups");
+    awaitText("placement", "4.88 MiB");
+    browser.show("operations");
 
     browser.run(
         "sessionStorage.setItem('token', '"
@@ -237,17 +308,19 @@ final class ManagedPageTest {
             + "'); $('operation').value = 'drain'; showOperation(); $('argument-target').focus()");
     browser.type(cluster.address(2) + "\uE007");
     awaitText("result", "is draining.");
+    browser.show("zones");
     awaitText("moves", cluster.address(2) + " → " + cluster.address(5));
     browser.await(
         "/ [1-9]\\d?% of a checkpoint of 4.88 MiB/.test(' ' + $('moves').innerText.replaceAll('\\n"
             + "', ' '))");
     awaitCount("#moves li", 1);
     awaitCount(".host.leaving", 1);
+    picture("drain", 1280, 940);
+    browser.show("groups");
     awaitText("placement", cluster.address(5) + "\\nzone-2, arriving");
     assertTrue(get("/operations/moves").contains("% of a checkpoint of 5,000 KiB"));
     assertMetric("skywalker_groups_moving", 1);
-    browser.run("scrollTo(0, 0)");
-    picture("drain", 1280, 1240);
+    browser.show("overview");
 
     catalog.pauseMoves().get(30, TimeUnit.SECONDS);
     catalog.createGroup(NAME, ManagedCluster.TYPE, 5).get(30, TimeUnit.SECONDS);
@@ -257,16 +330,19 @@ final class ManagedPageTest {
     awaitText("problems", "1 node is down in zone zone-1.");
     awaitText("problems", "Moves are paused.");
     awaitText("problems", lacking + " groups lack replicas.");
+    awaitText("problems", "Its replicas are not replaced, because moves are paused.");
+    browser.show("groups");
     awaitText("placement", NAME);
     awaitCount(".host.down", 1);
     awaitCount("#placement .missing", lacking);
     awaitCount("#placement .absent", lacking);
     assertMetric("skywalker_groups_lacking_replicas", lacking);
-    picture("lost", 1280, 2800);
+    picture("lost", 1280, 1400);
     browser.setScreen(390, 844, true, true);
     browser.await("document.documentElement.scrollWidth <= 390");
     picture("phone", 390, 2600);
 
+    browser.show("operations");
     browser.run(
         "$('operation').value = 'placement'; showOperation(); $('argument-lacking').click();"
             + " $('run').click()");
@@ -282,21 +358,24 @@ final class ManagedPageTest {
   @Test
   void thePageStaysSmallWithAHundredNodesAndTenThousandGroups() throws Exception {
     open(withLayout(cluster.startFirst(3).node(0), largeLayout()));
+    awaitText("problems", "33 nodes are down in zone <b>c</b>.");
+    awaitText("charts", "highest 12 of 100 nodes");
+    awaitFirstNames("nodes", List.of("db1:7001", "db2:7001", "db3:7001"));
+    browser.show("zones");
     awaitCount(".host", 100);
     awaitCount(".host.down", 33);
     awaitCount(".disk.filling", 16);
     awaitCount("#moves li", 20);
     awaitCount("#placement tbody tr", 20);
     awaitText("moving", "250 moves in progress");
-    awaitText("problems", "33 nodes are down in zone <b>c</b>.");
     awaitText("zones", "<b>c</b>");
     assertEquals(
         "Zone,a,b,<b>c</b>,a,0.18 ms,31.4 ms,–,b,31.4 ms,0.21 ms,–,<b>c</b>,–,–,–",
         browser.run(
             "return [...$('round-trips').querySelectorAll('th, td')].map(cell =>"
                 + " cell.textContent).join()"));
+    browser.show("groups");
     awaitText("placement-range", "1 to 20 of 10,000");
-    awaitText("charts", "highest 12 of 100 nodes");
     awaitCount("#background tbody tr", 12);
     assertTrue(Integer.parseInt(browser.run("return $('problems').children.length")) < 10);
     assertTrue(
@@ -308,7 +387,9 @@ final class ManagedPageTest {
     awaitText("placement-range", "1 to 20 of 9,000");
     browser.run("$('placement-next').click()");
     awaitText("placement-range", "21 to 40 of 9,000");
-    browser.run("$('lacking').click(); document.querySelector('.host').click()");
+    browser.run("$('lacking').click()");
+    browser.show("zones");
+    browser.run("document.querySelector('.host').click()");
     awaitText("placement-range", "1 to 20 of 304");
     browser.run("$('all-nodes').click()");
     browser.type("TENANT-9999");

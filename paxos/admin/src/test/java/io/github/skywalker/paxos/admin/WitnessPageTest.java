@@ -29,7 +29,9 @@ final class WitnessPageTest {
       try (AdminServer server = AdminServer.start(cluster.node(2), 0)) {
         browser.open("http://127.0.0.1:" + server.address().getPort() + "/");
         browser.await(textOf("nodes") + ".includes('Witness " + cluster.id(2) + "')");
+        browser.show("zones");
         browser.await(textOf("zones") + ".includes('witness')");
+        browser.show("groups");
         browser.await(textOf("placement") + ".includes('zone-2, witness')");
         assertEquals("[]", browser.errors());
       } finally {

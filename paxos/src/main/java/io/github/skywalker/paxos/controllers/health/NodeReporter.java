@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeReport;
@@ -113,9 +114,7 @@ public final class NodeReporter {
         selection.count() == 0
             ? List.of()
             : found.stream()
-                .sorted(
-                    Comparator.comparing((ReadOnlyGroup group) -> !reasons.containsKey(group.id()))
-                        .thenComparing(ReadOnlyGroup::id))
+                .sorted(order(found, reasons))
                 .skip(selection.first())
                 .limit(selection.count())
                 .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
@@ -124,6 +123,14 @@ public final class NodeReporter {
             .limit(NodeReport.MAX_PROBLEMS)
             .map(warning -> shorten(warning.toString()))
             .toList());
+  }
+
+  private Comparator<ReadOnlyGroup> order(List<ReadOnlyGroup> found, Map<Integer, String> reasons) {
+    Map<Integer, String> names = new HashMap<>(); // A label can change during the sort.
+    found.forEach(group -> names.put(group.id(), requireNonNullElse(labels.group(group.id()), "")));
+    return Comparator.comparing((ReadOnlyGroup group) -> !reasons.containsKey(group.id()))
+        .thenComparing(group -> names.getOrDefault(group.id(), ""), Layout.NAME_ORDER)
+        .thenComparing(ReadOnlyGroup::id);
   }
 
   /** The size of a disk and its free part, in bytes; 0 if they are unknown. */

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.controllers.moves;
 
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.Silence;
@@ -11,11 +12,13 @@ import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogNode.Departure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +54,9 @@ public final class Outages {
   private final ClusterView view;
   private final ManagedOptions options;
   private final long ephemeralNanos;
-  private Map<Integer, Outage> outages = Map.of();
+  private volatile Map<Integer, Outage> outages = Map.of();
   private volatile Set<Integer> possiblyLost = Set.of();
+  private volatile boolean areMany;
   private volatile @Nullable String held;
 
   public Outages(ClusterView view, NodeOptions options) {
@@ -83,7 +87,7 @@ public final class Outages {
     outages = present;
     possiblyLost =
         Set.copyOf(Maps.filterValues(present, each -> now - each.since >= RETURN_NANOS).keySet());
-    boolean areMany = down > 1 && 100 * down > options.maxDownPercent() * active;
+    areMany = down > 1 && 100 * down > options.maxDownPercent() * active;
     String lostCatalog = describeLostCatalog();
     held = lostCatalog != null || !areMany ? lostCatalog : describeMany(down, active);
     List<Placement.Site> sites = new ArrayList<>();
@@ -152,11 +156,27 @@ public final class Outages {
 
   boolean isDownForLong(int id, long now) {
     Outage outage = outages.get(id);
-    CatalogNode node = view.catalog().node(id);
+    return outage != null && now - outage.since >= patienceFor(view.catalog().node(id));
+  }
+
+  private long patienceFor(@Nullable CatalogNode node) {
     long limit = options.replaceAfter().toNanos();
-    return outage != null
-        && now - outage.since
-            >= (node != null && node.getEphemeral() ? Math.min(limit, ephemeralNanos) : limit);
+    return node != null && node.getEphemeral() ? Math.min(limit, ephemeralNanos) : limit;
+  }
+
+  /** Describes the outage of a node for users; empty if it is up. Thread: any. */
+  public Optional<Layout.Absence> absenceOf(CatalogNode node, long now) {
+    int id = node.getMember().getNode();
+    Outage outage = outages.get(id);
+    if (outage == null || view.isUp(id)) {
+      return Optional.empty();
+    }
+    long down = Math.max(0, now - outage.since);
+    boolean stays = Placement.Site.stays(node);
+    boolean isHeld = stays && areMany && !isExplained(node);
+    Duration left = Duration.ofNanos(stays ? Math.max(0, patienceFor(node) - down) : 0);
+    return Optional.of(
+        new Layout.Absence(Duration.ofNanos(down), isHeld ? Optional.empty() : Optional.of(left)));
   }
 
   /** Returns the departures that the catalog must note, for the result of {@link #check}. */

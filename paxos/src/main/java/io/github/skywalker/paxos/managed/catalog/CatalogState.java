@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.catalog;
 
 import com.google.common.collect.Collections2;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.peers.MemberRoles;
@@ -45,6 +46,7 @@ public final class CatalogState {
   private final NavigableMap<Integer, CatalogNode> nodes = new ConcurrentSkipListMap<>();
   private final NavigableMap<Integer, CatalogGroup> groups = new ConcurrentSkipListMap<>();
   private final Map<String, Integer> ids = new ConcurrentHashMap<>();
+  private final Set<String> sortedNames = new ConcurrentSkipListSet<>(Layout.NAME_ORDER);
   private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
 
   /** The groups in which this node is a member, or the target of a move. */
@@ -213,6 +215,14 @@ public final class CatalogState {
         });
   }
 
+  /** Returns the first groups in the order of their names, beginning with the catalog. */
+  Stream<CatalogGroup> firstByName(int count) {
+    return Stream.concat(
+            Stream.ofNullable(group(Catalog.GROUP)), sortedNames.stream().map(name -> group(name)))
+        .limit(count)
+        .filter(Objects::nonNull);
+  }
+
   /** Returns a view of the ids of all groups. */
   public NavigableSet<Integer> groupIds() {
     return groups.navigableKeySet();
@@ -377,7 +387,9 @@ public final class CatalogState {
       count(group, 1);
     }
     if (id != Catalog.GROUP) {
-      ids.put(group.getName(), id);
+      if (ids.put(group.getName(), id) == null) {
+        sortedNames.add(group.getName());
+      }
     }
     var unused = holds(group, self) ? own.add(id) : own.remove(id);
   }
@@ -385,6 +397,7 @@ public final class CatalogState {
   void remove(CatalogGroup group) {
     Invariant.check(group.getId() != Catalog.GROUP, "The catalog deletes its own group");
     if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
+      sortedNames.remove(group.getName());
       group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
     }
     unpublished.add(group.getId());

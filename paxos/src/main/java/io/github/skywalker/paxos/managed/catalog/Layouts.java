@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,10 @@ public final class Layouts {
   /** Returns the groups of {@link Catalog#excerpt}. */
   public Collection<CatalogGroup> unsettledAndFirst(int first) {
     SortedMap<Integer, CatalogGroup> groups = new TreeMap<>();
-    Stream.concat(unsettled().stream(), view.catalog().groups().stream().limit(Math.max(0, first)))
+    int count = Math.max(0, first);
+    CatalogState state = view.catalog();
+    Stream.of(unsettled().stream(), state.groups().stream().limit(count), state.firstByName(count))
+        .flatMap(some -> some)
         .forEach(group -> groups.put(group.getId(), group));
     return groups.values();
   }
@@ -115,12 +119,19 @@ public final class Layouts {
       String clusterId,
       Collection<CatalogGroup> groups,
       List<String> notes,
-      List<Layout.RoundTrip> roundTrips) {
+      List<Layout.RoundTrip> roundTrips,
+      Function<CatalogNode, Optional<Layout.Absence>> absences) {
     CatalogState state = view.catalog();
     List<Layout.Host> nodes =
         state
             .nodes()
-            .map(node -> host(view, node, state.bytesOn(node.getMember().getNode())))
+            .map(
+                node ->
+                    host(
+                        view,
+                        node,
+                        state.bytesOn(node.getMember().getNode()),
+                        absences.apply(node)))
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
@@ -141,7 +152,8 @@ public final class Layouts {
         roundTrips);
   }
 
-  private static Layout.Host host(ClusterView view, CatalogNode node, long groupBytes) {
+  private static Layout.Host host(
+      ClusterView view, CatalogNode node, long groupBytes, Optional<Layout.Absence> absence) {
     int id = node.getMember().getNode();
     Layout.State state =
         switch (node.getState()) {
@@ -156,7 +168,8 @@ public final class Layouts {
         view.isUp(id),
         view.catalog().replicasOn(id),
         volume(node.getDisk(), node.getWitness() ? 0 : groupBytes),
-        node.getWitness());
+        node.getWitness(),
+        absence);
   }
 
   private static Optional<Layout.Volume> volume(DiskUse disk, long groupBytes) {
