@@ -133,6 +133,19 @@ final class InstanceCostTest {
     assertEquals(GROUPS * 2 / 3, cluster.node(2).statistics().groups().learningLag());
   }
 
+  @Test
+  void groupsRestWhileANodeIsDownAlsoIfTheyHaveReplacedIt() {
+    cluster.worlds.get(2).losesTo = node -> true;
+    cluster.stop(2);
+    writeToAll();
+    VirtualBed.pass(Duration.ofSeconds(10));
+    steps.clear();
+
+    VirtualBed.pass(Duration.ofSeconds(10));
+
+    assertEquals(Set.of(), steps.elementSet(), steps.toString());
+  }
+
   private void writeToAll() {
     IntStream.range(0, GROUPS)
         .mapToObj(i -> client.group("g" + i).propose(new byte[100]))

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.paxos.peers.Grants;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class BallotReleases {
   private static final int MAX_BALLOTS = 64;
 
   private final BuiltInState state;
+  private final Grants grants;
   private final StepOutput out;
   private final long retryNanos;
 
@@ -37,7 +39,8 @@ final class BallotReleases {
   /** The version of the membership at the end of the last step. */
   private long settledVersion;
 
-  BallotReleases(long retryNanos, BuiltInState state, StepOutput out) {
+  BallotReleases(long retryNanos, BuiltInState state, Grants grants, StepOutput out) {
+    this.grants = grants;
     this.state = state;
     this.out = out;
     this.retryNanos = retryNanos;
@@ -117,6 +120,7 @@ final class BallotReleases {
           .filter(node -> !state.membership().contains(node))
           .forEach(skipped::add);
       unacknowledged.keySet().removeAll(skipped);
+      unacknowledged.keySet().removeIf(grants::isDisconnected); // See connected.
       if (unacknowledged.isEmpty()) {
         retry = null;
       }

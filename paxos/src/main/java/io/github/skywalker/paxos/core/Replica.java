@@ -193,7 +193,7 @@ public final class Replica {
             self, options.election(), promised, grants, state, instances, lease, failover, out);
     this.learner = new Learner(self, retry, grants, state, instances, disagreement, out, execution);
     this.directVotes = new DirectVotes(self, state, learner, out);
-    this.releases = new BallotReleases(retry, state, out);
+    this.releases = new BallotReleases(retry, state, grants, out);
     this.time = new GroupTime(self, clocks, state);
     this.electionTimer =
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);

@@ -211,10 +211,13 @@ public final class Grants {
     return new GrantStamp(boot, to == null ? 0 : to.number);
   }
 
-  /** The stamp of the newest grant of a peer. */
+  /**
+   * The stamp of the newest grant of a peer; {@link GrantStamp#NONE} if that grant has lapsed. The
+   * next grant is then reported by {@link #hold}.
+   */
   public synchronized GrantStamp stampOf(int peer) {
     Held newest = newestOf(peer);
-    return newest == null ? GrantStamp.NONE : newest.stamp;
+    return newest == null || newest.lapsed ? GrantStamp.NONE : newest.stamp;
   }
 
   /** Whether a grant of a peer has not run out. */
