@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
-import java.util.ArrayDeque;
+import java.util.LinkedList;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,8 @@ final class LogGate {
   private final Executor loop;
 
   /** The first task that waits for the log, and all later tasks. */
-  private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
+  @SuppressWarnings("JdkObsolete") // An empty ArrayDeque would keep the array of a burst.
+  private final Queue<Runnable> held = new LinkedList<>();
 
   private volatile long loggedUpTo = Long.MAX_VALUE;
   private boolean abandoned;

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @VirtualTime
 final class IdleReplicaTest {
-  private static final long MAX_BYTES = 17_000;
-  private static final long MAX_OBJECTS = 440;
+  private static final long MAX_BYTES = 10_800;
+  private static final long MAX_OBJECTS = 250;
 
   private static final int NODES = 3;
 

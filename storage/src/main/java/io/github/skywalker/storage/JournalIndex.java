@@ -1,15 +1,14 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.IntMap;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -28,7 +27,7 @@ final class JournalIndex {
   private static final int RECENT_GROUPS = 64;
 
   private final SegmentPositions segmentPositions;
-  private final Map<Integer, GroupIndex> groups = new HashMap<>();
+  private final IntMap<GroupIndex> groups = new IntMap<>();
   private final List<GroupIndex> inOpenSegment = new ArrayList<>();
 
   /**

@@ -2,6 +2,7 @@ package io.github.skywalker.util;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +18,8 @@ public final class Quota {
   private static final AtomicLongFieldUpdater<Quota> TAKEN_BYTES =
       AtomicLongFieldUpdater.newUpdater(Quota.class, "takenBytes");
 
-  private final Supplier<String> what;
+  private final IntFunction<String> what;
+  private final int group;
   private final RequestBounds within;
   private final int shard;
   private volatile int taken;
@@ -28,19 +30,25 @@ public final class Quota {
   /**
    * Creates a quota of which nothing is taken.
    *
-   * @param what the kind of requests, for refusals
+   * @param what describes the requests of the group, for refusals
    * @param most the greatest count
    * @param mostBytes the greatest size; 0 for requests without bytes
    * @param within the bounds of all groups, from which each request is taken, too
    */
-  public Quota(String what, int group, int most, long mostBytes, RequestBounds within) {
-    this(() -> what + " in group " + group, ShardedLimit.shardOf(group), within);
+  public Quota(
+      IntFunction<String> what, int group, int most, long mostBytes, RequestBounds within) {
+    this(what, group, ShardedLimit.shardOf(group), within);
     setBounds(most, mostBytes);
   }
 
   /** Creates a quota that has only the bounds of all groups, until {@link #setBounds}. */
   public Quota(Supplier<String> what, int shard, RequestBounds within) {
+    this(none -> what.get(), 0, shard, within);
+  }
+
+  private Quota(IntFunction<String> what, int group, int shard, RequestBounds within) {
     this.what = what;
+    this.group = group;
     this.shard = shard;
     this.within = within;
     this.most = Integer.MAX_VALUE;
@@ -131,7 +139,9 @@ public final class Quota {
 
   /** Describes the present use and the bounds, for a request that was refused. */
   public String refusal() {
-    return describe(what.get(), taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
+    return describe(what.apply(group), taken(), takenBytes(), most, mostBytes)
+        + "; "
+        + within.refusal();
   }
 
   static String describe(String what, int taken, long bytes, long most, long mostBytes) {

@@ -67,13 +67,9 @@ public class ProposalsStress {
         1,
         options,
         ofNode,
-        () -> view,
-        () -> true,
-        () -> 0,
+        new Leading(view),
         new NewMachines(1, options),
         (machine, required) -> null,
-        () -> true,
-        () -> 0,
         0);
   }
 

@@ -23,6 +23,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,13 +78,12 @@ public final class CheckpointScheduler {
   private final Executor callbacks;
   private final NodeObserver observer;
   private final Runnable progressed;
-  private final SplittableRandom random;
 
   /** Whether all machines of the group support checkpoints. */
   private final boolean possible;
 
   /** The users who wait for the next checkpoint. */
-  private List<CompletableFuture<Long>> asked = new ArrayList<>();
+  private List<CompletableFuture<Long>> asked = List.of();
 
   /** The instance of the last checkpoint. */
   private volatile long countsFrom;
@@ -93,6 +93,9 @@ public final class CheckpointScheduler {
 
   /** A random factor for the limits, so that not all groups and nodes take checkpoints at once. */
   private double share;
+
+  /** Decides the next {@link #share}. */
+  private long seed;
 
   /** Whether a checkpoint is being taken. */
   private volatile boolean running;
@@ -138,7 +141,7 @@ public final class CheckpointScheduler {
   private volatile long loaded;
 
   /** The tasks that wait until the checkpoint that is being taken has ended. */
-  private List<Runnable> whenEnded = new ArrayList<>();
+  private List<Runnable> whenEnded = List.of();
 
   /** Creates the scheduler of one group, before the group replays its log. */
   public CheckpointScheduler(
@@ -173,13 +176,18 @@ public final class CheckpointScheduler {
     this.callbacks = context.callbacks();
     this.observer = context.observer();
     this.progressed = context.progressed();
-    this.random = new SplittableRandom(seed);
+    this.seed = seed;
     this.possible = applier.hasCheckpoints();
     this.share = drawShare();
   }
 
+  private void ask(CompletableFuture<Long> taken) {
+    asked = asked.isEmpty() ? new ArrayList<>() : asked;
+    asked.add(taken);
+  }
+
   private double drawShare() {
-    return 0.75 + 0.5 * random.nextDouble();
+    return 0.75 + 0.5 * new SplittableRandom(seed++).nextDouble();
   }
 
   /** Called when the value of an instance was decided. */
@@ -273,7 +281,7 @@ public final class CheckpointScheduler {
     CompletableFuture<Long> future = new CompletableFuture<>();
     loop.execute(
         () -> {
-          asked.add(future);
+          ask(future);
           consider();
         });
     return future;
@@ -293,7 +301,7 @@ public final class CheckpointScheduler {
   public void takeFrom(long instance) {
     boolean isIdle = !running && asked.isEmpty() && !pauses();
     if (isIdle && kept.newest() < instance && instance <= replica.chosenUpTo()) {
-      asked.add(new CompletableFuture<>());
+      ask(new CompletableFuture<>());
       consider();
     }
   }
@@ -306,7 +314,7 @@ public final class CheckpointScheduler {
     boolean isIdle = !running && asked.isEmpty() && !pauses();
     if (isIdle && clock.nanos() - measureAt >= 0 && !life.get().keepsLog() && whyNot() == null) {
       renews = true;
-      asked.add(new CompletableFuture<>());
+      ask(new CompletableFuture<>());
       consider();
     }
   }
@@ -338,7 +346,7 @@ public final class CheckpointScheduler {
     }
     if (kept.newest() < upTo && !running && asked.isEmpty() && !pauses() && !needsDecisions()) {
       shortensLog = true;
-      asked.add(new CompletableFuture<>());
+      ask(new CompletableFuture<>());
       consider();
     }
     afterRunning(
@@ -417,7 +425,7 @@ public final class CheckpointScheduler {
   private void refuseAll(String reason) {
     if (!asked.isEmpty()) {
       fail(asked, closed ? Status.STOPPED : Status.INVALID_NODE, reason, null);
-      asked = new ArrayList<>();
+      asked = List.of();
     }
   }
 
@@ -449,7 +457,7 @@ public final class CheckpointScheduler {
 
   private void take(GroupImage image, OptionalInt lastChecksum) {
     List<CompletableFuture<Long>> waiting = asked;
-    asked = new ArrayList<>();
+    asked = List.of();
     Start began = new Start(clock.nanos(), kept.copiedBytes(), bytes);
     running = true;
     space.checkpointBegins();
@@ -635,7 +643,7 @@ public final class CheckpointScheduler {
     shortensLog = false;
     progressed.run();
     List<Runnable> waiting = whenEnded;
-    whenEnded = new ArrayList<>();
+    whenEnded = List.of();
     waiting.forEach(Runnable::run);
     consider();
   }
@@ -699,7 +707,7 @@ public final class CheckpointScheduler {
   /** Runs a task when the checkpoint in progress has ended; at once if there is none. */
   public void afterRunning(Runnable then) {
     if (running) {
-      whenEnded.add(then);
+      whenEnded = SmallLists.with(whenEnded, then);
     } else {
       then.run();
     }

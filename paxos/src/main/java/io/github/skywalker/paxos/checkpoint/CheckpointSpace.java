@@ -5,7 +5,7 @@ import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -21,6 +21,9 @@ public final class CheckpointSpace {
   private static final long FEW_LINKED_BYTES = 1 << 20;
 
   private static final LabelingLogger log = new LabelingLogger(CheckpointSpace.class);
+
+  private static final AtomicLongFieldUpdater<CheckpointSpace> OWED =
+      AtomicLongFieldUpdater.newUpdater(CheckpointSpace.class, "owedBytes");
 
   private final GroupCheckpoints kept;
   private final CheckpointPins inUse;
@@ -39,7 +42,7 @@ public final class CheckpointSpace {
   private final LongSupplier loggedBytes;
 
   /** The size of the values that machines with own files may not have written to them yet. */
-  private final AtomicLong owedBytes = new AtomicLong();
+  private volatile long owedBytes;
 
   /** The part of that size that the checkpoint in progress covers. Thread: group loop. */
   private long coveredBytes;
@@ -75,7 +78,7 @@ public final class CheckpointSpace {
    * @return whether the {@linkplain #rounded rounded} size of all such values has changed
    */
   boolean decided(int valueBytes) {
-    return storesOwnState && reachesStep(owedBytes.addAndGet(valueBytes), valueBytes);
+    return storesOwnState && reachesStep(OWED.addAndGet(this, valueBytes), valueBytes);
   }
 
   /**
@@ -92,18 +95,18 @@ public final class CheckpointSpace {
 
   /** Thread: group loop. */
   void checkpointBegins() {
-    coveredBytes = owedBytes.get();
+    coveredBytes = owedBytes;
   }
 
   /** Also after a failure, so that a broken machine cannot stop the log. Thread: group loop. */
   void checkpointEnded() {
-    owedBytes.addAndGet(-coveredBytes);
+    OWED.addAndGet(this, -coveredBytes);
     coveredBytes = 0;
   }
 
   /** Called if a checkpoint has replaced the state, or none can be taken. Thread: group loop. */
   void forgetOwed() {
-    owedBytes.set(0);
+    owedBytes = 0;
     coveredBytes = 0;
   }
 
@@ -113,7 +116,7 @@ public final class CheckpointSpace {
    * if the node cannot take a checkpoint to lower it. Rule C16.
    */
   public long owedBytes() {
-    return mayDelete() ? owedBytes.get() : 0;
+    return mayDelete() ? owedBytes : 0;
   }
 
   /** Returns the space that the next checkpoint probably needs for its copies. */

@@ -17,6 +17,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
 import io.github.skywalker.proto.MachineVersionMark;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -225,7 +226,9 @@ public final class HeartbeatCodec {
               mark.getGroup(),
               mark.getChosenUpTo(),
               participation(mark),
-              new TreeSet<>(mark.getMachinesList()),
+              mark.getMachinesCount() == 0
+                  ? Collections.emptySet()
+                  : new TreeSet<>(mark.getMachinesList()),
               mark.getFounders(),
               hosting(mark),
               mark.getFastFailover(),

@@ -1,8 +1,7 @@
 package io.github.skywalker.paxos.controllers;
 
-import java.util.HashMap;
+import io.github.skywalker.util.IntMap;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -16,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class ProgressLog {
 
   private static final class Entry {
-    final Integer group;
+    final int group;
     long number;
     @Nullable Entry earlier;
     @Nullable Entry later;
 
-    Entry(Integer group) {
+    Entry(int group) {
       this.group = group;
     }
   }
@@ -30,7 +29,7 @@ final class ProgressLog {
   private final Set<Integer> recent = ConcurrentHashMap.newKeySet();
 
   /* Guarded by this. */
-  private final Map<Integer, Entry> entries = new HashMap<>();
+  private final IntMap<Entry> entries = new IntMap<>();
   private @Nullable Entry newest;
   private long lastNumber;
 
@@ -48,7 +47,7 @@ final class ProgressLog {
 
   synchronized void removeIf(IntPredicate isGone) {
     recent.removeIf(isGone::test);
-    entries.keySet().stream().filter(isGone::test).toList().forEach(this::remove);
+    entries.values().stream().mapToInt(entry -> entry.group).filter(isGone).forEach(this::remove);
   }
 
   /** Passes on the groups with progress after a position. Returns the next position. */

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.controllers;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.github.skywalker.util.IntMap;
 import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ public final class Tally<T> {
   private final Reader<T> read;
   private final Sums<T> sums;
   private final WorkList outdated;
-  private final Map<Integer, T> shares = new HashMap<>();
+  private final IntMap<T> shares = new IntMap<>();
 
   Tally(Subscription subscription, Reader<T> read, Sums<T> sums, int slice) {
     this.read = read;

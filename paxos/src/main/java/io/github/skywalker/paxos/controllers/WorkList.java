@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -40,7 +39,7 @@ public final class WorkList {
   private final ChangedGroups.Observer observer;
   private final LongSupplier clock;
 
-  private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
+  private final ChangedIds changed = new ChangedIds();
   private final SortedSet<Integer> listed = new TreeSet<>();
 
   /** The most groups that enter in one round for their progress, or for a fact of the node. */
@@ -83,7 +82,7 @@ public final class WorkList {
 
   /** Notes an event that can cause work in any group. */
   public void allChanged() {
-    changed.addAll(subscription.all.get());
+    subscription.all.get().forEach(changed::add);
   }
 
   /** See {@link ChangedGroups#forget}. */
@@ -146,12 +145,7 @@ public final class WorkList {
       listed.add(waiting.next());
       waiting.remove();
     }
-    if (changed.isEmpty()) {
-      return; // The iterator would pass over the whole table, which never shrinks.
-    }
-    for (Iterator<Integer> each = changed.iterator(); each.hasNext(); ) {
-      Integer group = each.next();
-      each.remove();
+    for (int group : changed.take()) {
       take(group);
     }
   }

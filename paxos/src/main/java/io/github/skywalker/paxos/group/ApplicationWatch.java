@@ -37,7 +37,6 @@ final class ApplicationWatch {
   private final NodeObserver observer;
   private final Clock clock;
   private final ReplicaParts parts;
-  private final GroupCopies copies;
   private final MasterTransfers transfers;
 
   /** When the machines were first seen to lag too far; 0 if they do not. */
@@ -47,9 +46,8 @@ final class ApplicationWatch {
   private boolean isBlockLogged;
   private boolean isHandOverLogged;
 
-  ApplicationWatch(ReplicaParts parts, GroupCopies copies, MasterTransfers transfers) {
+  ApplicationWatch(ReplicaParts parts, MasterTransfers transfers) {
     GroupContext context = parts.context();
-    this.copies = copies;
     this.transfers = transfers;
     this.options = context.options();
     this.applier = parts.applier();
@@ -110,7 +108,7 @@ final class ApplicationWatch {
 
   /** Only the master delivers messages and proposes wake-ups. Rule N9. */
   private void leaveToWorkingMember() {
-    int successor = copies.workingMember();
+    int successor = parts.copies().workingMember();
     if (successor == 0) {
       return;
     }

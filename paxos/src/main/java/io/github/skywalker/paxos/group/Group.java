@@ -39,7 +39,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +66,6 @@ public final class Group {
   private final GroupShutdown shutdown;
   private final LifeLoop life;
   private final ReplicaSurvey survey;
-  private final GroupCopies copies;
   private final @Nullable RebuildSteps rebuild;
   private final LifeEffects effects;
   private final ReplicaStatus status;
@@ -105,11 +103,10 @@ public final class Group {
           onNews.accept(this, HeartbeatState.News.STATE);
         };
     Runnable advance = () -> onNews.accept(this, HeartbeatState.News.PROGRESS);
-    Supplier<GroupView> view = this::view;
+    Wiring wiring = new Wiring();
     Consumer<Event> post = this::post;
     Consumer<IOException> logFailed = this::logFailed;
     this.newMachines = new NewMachines(context.node(), options);
-    this.versions = createVersions(view);
     this.groupLog =
         new ReplicaLog(
             id,
@@ -122,13 +119,12 @@ public final class Group {
         new LifeLoop(
             new Life(LifeInputs.setup(context, services, kept != null), skips, dispute),
             context.loop(),
-            this::situation,
-            this::carryOut,
-            () -> resources.changes().publish(id));
+            wiring);
     this.status = new ReplicaStatus(replica, services.peers().grants(), context.clock(), life);
-    this.proposals = createProposals();
+    this.versions = new GroupVersions(context, services, status, newMachines);
+    this.proposals = createProposals(wiring);
     MachineResults results =
-        new MachineResults(options, services, status, life, proposals, view, this::applier, post);
+        new MachineResults(options, services, status, life, proposals, this::applier, post);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
@@ -140,13 +136,10 @@ public final class Group {
             FeedState.on(new FeedHost(id, services, kept, life)),
             lane,
             context.clock(),
-            instance -> {
-              services.probe().readAgain(id, instance);
-              return context.isWitness() ? Value.NOOP : groupLog.read(instance);
-            },
+            wiring,
             results);
     applier.skip(skips);
-    this.survey = new ReplicaSurvey(context, services, view, status::coveredUpTo, life, applier);
+    this.survey = new ReplicaSurvey(context, services, status, life, applier);
     this.reads =
         new GroupReads(
             context,
@@ -185,10 +178,9 @@ public final class Group {
             checkpointing,
             announce,
             advance);
-    this.copies = new GroupCopies(parts);
-    this.transfers = new MasterTransfers(context, status, copies, post);
-    this.watch = new ApplicationWatch(parts, copies, transfers);
-    this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, copies, watch);
+    this.transfers = new MasterTransfers(parts, post);
+    this.watch = new ApplicationWatch(parts, transfers);
+    this.readOnly = new ReadOnlyGroup(parts, versions, heartbeats, watch);
     replica.setDeliveries(new GroupDeliveries(options, services, checkpointing));
     OutcomeHandler outcomes = new OutcomeHandler(parts, results);
     this.groupLoop = new GroupLoop(parts, replica, outcomes);
@@ -204,33 +196,16 @@ public final class Group {
         new LifeEffects(context, life, groupLoop, reads, outcomes, survey, rebuild, announce);
   }
 
-  private GroupVersions createVersions(Supplier<GroupView> view) {
-    Clock clock = context.clock();
-    long openedBy = clock.nanos() + 2 * services.resources().options().lease().toNanos();
-    return new GroupVersions(
-        context.node(),
-        context.options(),
-        view,
-        services.peers().versions(),
-        () -> clock.nanos() - openedBy < 0,
-        services::facts,
-        newMachines::areAllUnused);
-  }
-
-  private Proposals createProposals() {
+  private Proposals createProposals(Wiring wiring) {
     Clock clock = context.clock();
     ProposalCheck check =
         new ProposalCheck(
             context.node(),
             context.options(),
             services.limits().proposals(),
-            status::viewForUsers,
-            status::leads,
-            () -> applier().unappliedBytes(),
+            wiring,
             newMachines,
             versions,
-            services.peers().clocks()::isUsed,
-            services.peers().roundTrips()::toMajority,
             clock.nanos());
     return new Proposals(
         context.options(),
@@ -241,15 +216,56 @@ public final class Group {
         new ProposalWakeup(context.loop(), clock, () -> groupLoop().takeProposals()));
   }
 
-  /* The inputs of the life and the core, for the parts that are created before them. */
+  /** Gives the parts access to those that are created after them. */
+  private final class Wiring implements LifeLoop.Host, ProposalCheck.Facts, Applier.ValueReader {
+    @Override
+    public Situation situation() {
+      return LifeInputs.situation(parts, kept);
+    }
 
-  private Situation situation() {
-    return LifeInputs.situation(parts, kept);
+    @Override
+    public void carryOut(LifeEffect effect) {
+      effects.carryOut(effect);
+    }
+
+    @Override
+    public void publish() {
+      services.resources().changes().publish(id());
+    }
+
+    @Override
+    public GroupView viewForUsers() {
+      return status.viewForUsers();
+    }
+
+    @Override
+    public boolean leads() {
+      return status.leads();
+    }
+
+    @Override
+    public long unappliedBytes() {
+      return applier.unappliedBytes();
+    }
+
+    @Override
+    public boolean canHaveTime() {
+      return services.peers().clocks().isUsed();
+    }
+
+    @Override
+    public long roundTripNanos() {
+      return services.peers().roundTrips().toMajority();
+    }
+
+    @Override
+    public Value read(long instance) throws IOException {
+      services.probe().readAgain(id(), instance);
+      return isWitness() ? Value.NOOP : groupLog.read(instance);
+    }
   }
 
-  private void carryOut(LifeEffect effect) {
-    effects.carryOut(effect);
-  }
+  /* The inputs of the core, for the parts that are created before it. */
 
   private void logFailed(IOException why) {
     groupLoop.logFailed(why);
@@ -284,7 +300,7 @@ public final class Group {
   }
 
   public GroupCopies copies() {
-    return copies;
+    return parts.copies();
   }
 
   /** The members, by their roles. */
@@ -377,7 +393,7 @@ public final class Group {
       int boot = services.resources().storage().boot();
       changes =
           new ChangeRequests(
-              context, boot, this::view, versions::whyTooOld, copies::checkOf, this::step);
+              context, boot, this::view, versions::whyTooOld, copies()::checkOf, this::step);
     }
     return changes;
   }

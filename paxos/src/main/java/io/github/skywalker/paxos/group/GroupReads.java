@@ -18,11 +18,12 @@ import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.SmallLists;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -141,7 +142,8 @@ public final class GroupReads {
   private volatile @Nullable CapturedReads captured;
 
   /** The closed batches, oldest first. Some may have ended. Thread: group loop. */
-  private final ArrayDeque<Batch> waiting = new ArrayDeque<>(0);
+  @SuppressWarnings("JdkObsolete") // An empty ArrayDeque would keep the array of a burst.
+  private final Queue<Batch> waiting = new LinkedList<>();
 
   /** Whether a search for reads that have timed out is scheduled. Thread: group loop. */
   private boolean sweeping;
@@ -183,7 +185,13 @@ public final class GroupReads {
     this.applier = applier;
     this.step = step;
     GroupOptions options = context.options();
-    this.places = new Quota("read barriers", options.id(), options.maxPendingReads(), 0, ofNode);
+    this.places =
+        new Quota(
+            id -> "read barriers in group " + id,
+            options.id(),
+            options.maxPendingReads(),
+            0,
+            ofNode);
   }
 
   /**

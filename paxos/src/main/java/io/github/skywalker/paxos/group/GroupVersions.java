@@ -12,9 +12,11 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.SupportedVersions;
 import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.VersionReport;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +28,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -64,39 +64,30 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** The first version of the feed, by the id of its machine. */
   private final Map<Integer, Integer> feedVersions;
 
-  private final Supplier<GroupView> group;
+  private final ReplicaStatus status;
+  private final NodeServices services;
   private final PeerVersions peers;
-  private final BooleanSupplier isJustOpened;
-  private final Supplier<CatalogFacts> catalog;
-  private final BooleanSupplier isUnused;
+  private final NewMachines newMachines;
 
-  /**
-   * Asks the machines of this node for their versions.
-   *
-   * @param isJustOpened whether other members may still be opening the group
-   * @param isUnused whether the machines have got no command yet
-   */
+  /** Until then, other members may still be opening the group. */
+  private final long openedBy;
+
+  /** Asks the machines of this node for their versions. */
   GroupVersions(
-      int self,
-      GroupOptions options,
-      Supplier<GroupView> group,
-      PeerVersions peers,
-      BooleanSupplier isJustOpened,
-      Supplier<CatalogFacts> catalog,
-      BooleanSupplier isUnused) {
-    this.catalog = catalog;
-    this.isUnused = isUnused;
-    this.self = self;
-    this.options = options;
+      GroupContext context, NodeServices services, ReplicaStatus status, NewMachines newMachines) {
+    this.self = context.node();
+    this.options = context.options();
+    this.status = status;
+    this.services = services;
+    this.peers = services.peers().versions();
+    this.newMachines = newMachines;
+    this.openedBy = context.clock().nanos() + 2 * services.resources().options().lease().toNanos();
     this.supported = SupportedVersions.of(options.machines());
     Map<Integer, Integer> since = new TreeMap<>();
     for (StateMachine machine : options.machines()) {
       machine.feedOptions().ifPresent(feed -> since.put(machine.machineId(), feed.sinceVersion()));
     }
     this.feedVersions = since.isEmpty() ? Map.of() : since;
-    this.group = group;
-    this.peers = peers;
-    this.isJustOpened = isJustOpened;
   }
 
   /** Returns the version of each machine on this node, also if it is 0, by machine id. */
@@ -106,7 +97,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns the versions for the heartbeat. */
   public VersionReport report() {
-    MachineVersions reached = group.get().versions();
+    MachineVersions reached = status.view().versions();
     return supported.isNone() && reached.isNone()
         ? VersionReport.NONE
         : new VersionReport(supported, reached);
@@ -114,12 +105,12 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns whether a machine of this node has a higher version than the group. */
   public boolean canRise() {
-    return !supported.isNone() && !group.get().versions().covers(supported);
+    return !supported.isNone() && !status.view().versions().covers(supported);
   }
 
   /** Returns whether a machine of this node has a lower version than the group. Rule U4. */
   public boolean isTooOld() {
-    MachineVersions reached = group.get().versions();
+    MachineVersions reached = status.view().versions();
     return !NoMachine.isIn(options)
         && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
   }
@@ -159,7 +150,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns the raise to the versions that all nodes have; null if none is possible now. */
   public @Nullable VersionRaise possibleRaise() {
-    GroupView view = group.get();
+    GroupView view = status.view();
     if (isNew()) {
       return firstRaise(view);
     } else if (!peers.hasFormat4() || !options.autoRaiseVersions() || !allMembersAreAhead(view)) {
@@ -178,9 +169,9 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
    */
   public boolean isNew() {
     return !supported.isNone()
-        && isUnused.getAsBoolean()
-        && group.get().versions().isNone()
-        && catalog.get().knowsVersions(options.id());
+        && newMachines.areAllUnused()
+        && status.view().versions().isNone()
+        && services.facts().knowsVersions(options.id());
   }
 
   private @Nullable VersionRaise firstRaise(GroupView view) {
@@ -193,7 +184,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** A member that has not reported counts with its last versions for the type. Rule U7. */
   private MachineVersions firstVersions(Nodes nodes) {
-    CatalogFacts facts = catalog.get();
+    CatalogFacts facts = services.facts();
     MachineVersions first = nodes.lowest();
     for (int node : nodes.absent) {
       boolean isSilent = !nodes.supported.containsKey(node) && !isComing(node, nodes);
@@ -205,7 +196,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns whether a member is about to open the group, and to report its versions. */
   private boolean isComing(int node, Nodes nodes) {
-    return isJustOpened.getAsBoolean() && peers.isUp(node) && !nodes.supported.containsKey(node);
+    boolean isJustOpened = services.resources().clock().nanos() - openedBy < 0;
+    return isJustOpened && peers.isUp(node) && !nodes.supported.containsKey(node);
   }
 
   /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
@@ -228,7 +220,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
    * @throws NodeException if the raise is not possible now
    */
   public @Nullable VersionRaise fullRaise() {
-    GroupView view = group.get();
+    GroupView view = status.view();
     Nodes nodes = nodes(view);
     MachineVersions highest = nodes.highest();
     if (view.versions().covers(highest)) {
@@ -259,7 +251,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (supported.isNone()) {
       return false;
     }
-    GroupView view = group.get();
+    GroupView view = status.view();
     return view.versions().isNone() && !expected(view).isNone();
   }
 
@@ -317,7 +309,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
           + " is about to rise to its first version, so try again";
     }
     int since = feedVersions.getOrDefault(machine, 0);
-    return since > 0 && expected(group.get()).get(machine) >= since
+    return since > 0 && expected(status.view()).get(machine) >= since
         ? refusal(machine, since)
         : null;
   }
@@ -325,7 +317,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns why a proposal that requires a version is refused; null if it is admitted. */
   @Override
   public @Nullable String refusal(int machine, int required) {
-    GroupView view = group.get();
+    GroupView view = status.view();
     int reached = view.versions().get(machine);
     if (reached >= required) {
       return null;
@@ -347,7 +339,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
    * soon; otherwise null. Only the leader knows that its versions are not outdated.
    */
   public @Nullable String lastingRefusal(ProposeOptions how) {
-    GroupView view = group.get();
+    GroupView view = status.view();
     int machine = ProposalCheck.machineOf(options, how);
     return view.leads()
             && view.versions().get(machine) < how.requiredVersion()
@@ -358,7 +350,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /** Returns why a node must not become a member; empty if it may. */
   Optional<String> whyTooOld(int node) {
-    GroupView view = group.get();
+    GroupView view = status.view();
     PeerVersions.Reported reported = find(node, view);
     if (reported == null || view.membership().contains(node)) {
       return Optional.empty();
@@ -382,14 +374,14 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (!canRise()) {
       return null;
     }
-    GroupView view = group.get();
+    GroupView view = status.view();
     String why = whyNotRising(view, nodes(view), supported);
     return why == null ? null : "the group has not risen to " + supported + ": " + why;
   }
 
   /** Describes each machine of this node. */
   public List<MachineVersion> describe() {
-    GroupView view = group.get();
+    GroupView view = status.view();
     Nodes nodes = nodes(view);
     return machineIds().sorted().mapToObj(machine -> describe(machine, view, nodes)).toList();
   }

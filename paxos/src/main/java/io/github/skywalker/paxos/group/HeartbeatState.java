@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * Whether the next heartbeat must report a group, and which peers have another group with its id.
@@ -22,7 +22,10 @@ public final class HeartbeatState {
   private static final int HAS_STATE = 2;
 
   /** 0 without news. */
-  private final AtomicInteger news = new AtomicInteger();
+  private static final AtomicIntegerFieldUpdater<HeartbeatState> NEWS =
+      AtomicIntegerFieldUpdater.newUpdater(HeartbeatState.class, "news");
+
+  private volatile int news;
 
   /** The peers whose group with this id has other founding members; never changed, but replaced. */
   private volatile Set<Integer> strangers = Set.of();
@@ -51,15 +54,15 @@ public final class HeartbeatState {
   /** Notes news for the next heartbeat. Returns true if there was none before. */
   public boolean add(News kind) {
     int level = kind == News.STATE ? HAS_STATE : HAS_PROGRESS;
-    return news.get() < level && news.getAndAccumulate(level, Math::max) == 0;
+    return news < level && NEWS.getAndAccumulate(this, level, Math::max) == 0;
   }
 
   /** Returns and clears the news of a group that has any. Thread: heartbeat loop. */
   public News take() {
-    return news.getAndSet(0) == HAS_STATE ? News.STATE : News.PROGRESS;
+    return NEWS.getAndSet(this, 0) == HAS_STATE ? News.STATE : News.PROGRESS;
   }
 
   public boolean hasNews() {
-    return news.get() != 0;
+    return news != 0;
   }
 }

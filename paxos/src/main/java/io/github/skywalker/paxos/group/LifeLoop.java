@@ -7,8 +7,6 @@ import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.Situation;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Steps the {@link Life} of a replica, and passes its effects on.
@@ -17,24 +15,26 @@ import java.util.function.Supplier;
  */
 public final class LifeLoop {
 
+  /** The other parts of the replica. */
+  interface Host {
+    Situation situation();
+
+    /** Thread: group loop. */
+    void carryOut(LifeEffect effect);
+
+    /** Tells the controllers of a new view. */
+    void publish();
+  }
+
   private final Life life;
   private final RunLoop loop;
-  private final Supplier<Situation> situation;
-  private final Consumer<LifeEffect> effects;
-  private final Runnable publish;
+  private final Host host;
   private volatile LifeView view;
 
-  LifeLoop(
-      Life life,
-      RunLoop loop,
-      Supplier<Situation> situation,
-      Consumer<LifeEffect> effects,
-      Runnable publish) {
-    this.publish = publish;
+  LifeLoop(Life life, RunLoop loop, Host host) {
     this.life = life;
     this.loop = loop;
-    this.situation = situation;
-    this.effects = effects;
+    this.host = host;
     this.view = life.view();
   }
 
@@ -55,22 +55,22 @@ public final class LifeLoop {
 
   /** Thread: group loop, or the thread that opens the group. */
   void step(LifeEvent event) {
-    take(event).forEach(effects);
+    take(event).forEach(host::carryOut);
   }
 
   /** Changes the view before this method returns. The effects follow on the group loop. */
   void stepAtOnce(LifeEvent event) {
     List<LifeEffect> taken = take(event);
-    loop.execute(() -> taken.forEach(effects));
+    loop.execute(() -> taken.forEach(host::carryOut));
   }
 
   private List<LifeEffect> take(LifeEvent event) {
-    Situation now = situation.get();
+    Situation now = host.situation();
     synchronized (this) {
       List<LifeEffect> taken = life.step(event, now);
       if (!view.equals(life.view())) {
         view = life.view();
-        publish.run();
+        host.publish();
       }
       return taken;
     }

@@ -74,7 +74,6 @@ final class MachineResults implements ApplyListener {
       ReplicaStatus status,
       LifeLoop life,
       Proposals proposals,
-      Supplier<GroupView> view,
       Supplier<Applier> applier,
       Consumer<Event> core) {
     this.options = options;
@@ -89,7 +88,7 @@ final class MachineResults implements ApplyListener {
     this.proposals = proposals;
     this.probe = services.probe();
     this.observer = services.resources().observer();
-    this.stateCapture = new StateCapture(options, services.peers().comparison(), view, life);
+    this.stateCapture = new StateCapture(options, services.peers().comparison(), status, life);
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */

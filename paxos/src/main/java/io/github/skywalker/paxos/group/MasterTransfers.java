@@ -15,14 +15,15 @@ import java.util.function.Consumer;
  *
  * @param core steps the core on the group loop
  */
-record MasterTransfers(
-    GroupContext context, ReplicaStatus status, GroupCopies copies, Consumer<Event> core) {
+record MasterTransfers(ReplicaParts parts, Consumer<Event> core) {
 
   /** Hands the mastership over to a node, or to any suitable member if its id is 0. */
   void begin(int successor, ProposeCallback callback) {
+    GroupContext context = parts.context();
+    GroupCopies copies = parts.copies();
     List<Integer> hung =
-        status.roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
-    if (hung.contains(successor) && status.view().leads()) { // Rule N9.
+        parts.roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
+    if (hung.contains(successor) && parts.view().leads()) { // Rule N9.
       ProposeResult refusal =
           ProposeResult.of(
               Status.NOT_CAUGHT_UP, "the machines of node " + successor + " hang or have stopped");

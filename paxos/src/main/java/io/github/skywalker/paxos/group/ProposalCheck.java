@@ -18,9 +18,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,15 +66,27 @@ public final class ProposalCheck {
     }
   }
 
+  /** The present state of the replica and its node. */
+  interface Facts extends WaitLimit.Distance {
+    /** Returns the state of the group, as its users see it. */
+    GroupView viewForUsers();
+
+    /** See {@link ReplicaStatus#leads}. */
+    boolean leads();
+
+    /** Returns the size of the decided values that are not applied yet. */
+    long unappliedBytes();
+
+    /** Returns whether new values get a time. */
+    boolean canHaveTime();
+  }
+
   private final int node;
   private final GroupOptions options;
   private final boolean isWitness;
-  private final Supplier<GroupView> group;
-  private final BooleanSupplier leads;
-  private final LongSupplier unappliedBytes;
+  private final Facts facts;
   private final NewMachines newMachines;
   private final VersionCheck versions;
-  private final BooleanSupplier canHaveTime;
 
   /** The machines that need the time of the group. */
   private final Set<Integer> timedMachines;
@@ -94,35 +103,23 @@ public final class ProposalCheck {
    * Creates the check of one group.
    *
    * @param ofNode bounds the proposals of all groups of the node together
-   * @param group returns the present state of the group
-   * @param leads see {@link Group#leads}
-   * @param unappliedBytes returns the size of the decided values that are not applied yet
    * @param newMachines knows which machines take no proposals yet
-   * @param canHaveTime returns whether new values get a time
-   * @param roundTripNanos returns the time until a majority of the nodes can have answered
    * @param now the present time
    */
   ProposalCheck(
       int node,
       GroupOptions options,
       RequestBounds ofNode,
-      Supplier<GroupView> group,
-      BooleanSupplier leads,
-      LongSupplier unappliedBytes,
+      Facts facts,
       NewMachines newMachines,
       VersionCheck versions,
-      BooleanSupplier canHaveTime,
-      LongSupplier roundTripNanos,
       long now) {
     this.node = node;
     this.options = options;
     this.isWitness = NoMachine.isIn(options);
-    this.group = group;
-    this.leads = leads;
-    this.unappliedBytes = unappliedBytes;
+    this.facts = facts;
     this.newMachines = newMachines;
     this.versions = versions;
-    this.canHaveTime = canHaveTime;
     this.timedMachines =
         options.machines().stream()
             .filter(StateMachine::usesTime)
@@ -130,12 +127,12 @@ public final class ProposalCheck {
             .collect(Collectors.toUnmodifiableSet());
     this.pending =
         new Quota(
-            "proposals",
+            id -> "proposals in group " + id,
             options.id(),
             options.maxPendingProposals(),
             options.maxPendingBytes(),
             ofNode);
-    this.waitLimit = new WaitLimit(options.id(), ofNode, roundTripNanos, now);
+    this.waitLimit = new WaitLimit(options.id(), ofNode, facts, now);
   }
 
   /**
@@ -175,11 +172,11 @@ public final class ProposalCheck {
   /** See {@link io.github.skywalker.api.Node#hasRoom}. */
   boolean hasRoom() {
     int waiting = pending.taken();
-    return !hasManyUnexecuted(group.get())
+    return !hasManyUnexecuted(facts.viewForUsers())
         && pending.isFarFromBounds(true)
         && (waiting == 0
             || (waitLimit.isShort(waiting)
-                && unappliedBytes.getAsLong() < options.maxUnappliedBytes() / 2));
+                && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
   }
 
   /** See {@link Quota#line}. */
@@ -191,7 +188,7 @@ public final class ProposalCheck {
   RoomWaiters newWaiters(Executor callbacks) {
     return new RoomWaiters(
         this::hasRoom,
-        () -> pending.taken() == 0 && !hasManyUnexecuted(group.get()),
+        () -> pending.taken() == 0 && !hasManyUnexecuted(facts.viewForUsers()),
         pending.line(),
         callbacks);
   }
@@ -222,7 +219,7 @@ public final class ProposalCheck {
   }
 
   private @Nullable ProposeResult refusal(int bytes, ProposeOptions how) {
-    GroupView now = group.get();
+    GroupView now = facts.viewForUsers();
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
     }
@@ -256,7 +253,7 @@ public final class ProposalCheck {
     boolean lacksTime =
         timedMachines.contains(machine)
             ? !now.hasTime()
-            : how.requestId().isPresent() && !canHaveTime.getAsBoolean();
+            : how.requestId().isPresent() && !facts.canHaveTime();
     if (lacksTime) {
       return ProposeResult.of(Status.UNAVAILABLE, NO_TIME);
     }
@@ -265,10 +262,10 @@ public final class ProposalCheck {
     if (fence.isPresent() && (master.isEmpty() || master.get().version() != fence.getAsLong())) {
       return refused(Status.CONFLICT, master, "the expected master version is not the current one");
     }
-    if (!options.forwardToMaster() && options.useMaster() && !leads.getAsBoolean()) {
+    if (!options.forwardToMaster() && options.useMaster() && !facts.leads()) {
       return refused(Status.NOT_MASTER, master, "this node is not master");
     }
-    long unapplied = unappliedBytes.getAsLong();
+    long unapplied = facts.unappliedBytes();
     if (unapplied > options.maxUnappliedBytes()) {
       return machinesLag(unapplied);
     }
@@ -292,16 +289,16 @@ public final class ProposalCheck {
   /** Like {@link #acceptBuiltIn}, for a step of the feed that a machine may execute. */
   @Nullable ProposeResult acceptStep(int machine, int bytes) {
     String obstacle =
-        awaitsTime() ? NO_TIME : newMachines.refusal(machine, group.get().membership());
+        awaitsTime() ? NO_TIME : newMachines.refusal(machine, facts.viewForUsers().membership());
     if (obstacle != null) {
       return ProposeResult.of(Status.UNAVAILABLE, obstacle);
     }
-    long lag = unappliedBytes.getAsLong();
+    long lag = facts.unappliedBytes();
     return lag > options.maxUnappliedBytes() ? machinesLag(lag) : acceptAtMember(bytes);
   }
 
   private @Nullable ProposeResult acceptAtMember(int bytes) {
-    GroupView now = group.get();
+    GroupView now = facts.viewForUsers();
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
     }
@@ -330,7 +327,7 @@ public final class ProposalCheck {
 
   /** Returns whether a machine needs the time of the group, which has none yet. */
   boolean awaitsTime() {
-    return !timedMachines.isEmpty() && !group.get().hasTime();
+    return !timedMachines.isEmpty() && !facts.viewForUsers().hasTime();
   }
 
   /** Counts accepted proposals that are answered. */

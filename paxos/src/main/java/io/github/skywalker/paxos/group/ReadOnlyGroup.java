@@ -30,7 +30,6 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final ReplicaStatus status;
   private final GroupVersions versions;
   private final HeartbeatState heartbeats;
-  private final GroupCopies copies;
   private final ApplicationWatch watch;
   private final int node;
   private final GroupOptions options;
@@ -45,14 +44,12 @@ public final class ReadOnlyGroup implements GroupMembers {
       ReplicaParts parts,
       GroupVersions versions,
       HeartbeatState heartbeats,
-      GroupCopies copies,
       ApplicationWatch watch) {
     GroupContext context = parts.context();
     this.parts = parts;
     this.status = parts.status();
     this.versions = versions;
     this.heartbeats = heartbeats;
-    this.copies = copies;
     this.watch = watch;
     this.node = context.node();
     this.options = context.options();
@@ -86,7 +83,7 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** See {@link GroupCopies#own}. */
   public Copy copy() {
-    return copies.own();
+    return parts.copies().own();
   }
 
   /** The members, by their roles. */

@@ -31,7 +31,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +49,7 @@ public final class ReplicaSurvey {
   private final GroupContext context;
   private final NodeServices services;
   private final NodeServices.Peers peers;
-  private final Supplier<GroupView> group;
-  private final LongSupplier coveredUpTo;
+  private final ReplicaStatus status;
   private final LifeLoop life;
   private final Applier applier;
 
@@ -64,15 +62,13 @@ public final class ReplicaSurvey {
   ReplicaSurvey(
       GroupContext context,
       NodeServices services,
-      Supplier<GroupView> group,
-      LongSupplier coveredUpTo,
+      ReplicaStatus status,
       LifeLoop life,
       Applier applier) {
     this.context = context;
     this.services = services;
     this.peers = services.peers();
-    this.group = group;
-    this.coveredUpTo = coveredUpTo;
+    this.status = status;
     this.life = life;
     this.applier = applier;
   }
@@ -87,7 +83,7 @@ public final class ReplicaSurvey {
 
   private void forgetGoneWaiters() {
     for (int node : life.view().dispute().waiters().nodes()) {
-      boolean isMember = group.get().membership().contains(node);
+      boolean isMember = status.view().membership().contains(node);
       if (services.facts().hasLostState(node, isMember)
           || (!isMember && peers.copies().lacks(node, context.options().id()))) {
         life.post(new LifeEvent.ReplicaGone(node));
@@ -156,7 +152,7 @@ public final class ReplicaSurvey {
 
   /** Returns the other running nodes with a replica that executes commands. */
   private Set<Integer> runningReplicas() {
-    GroupView view = group.get();
+    GroupView view = status.view();
     long now = context.clock().nanos();
     Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
     view.membership().members().forEach(member -> nodes.add(member.nodeId()));
@@ -339,7 +335,7 @@ public final class ReplicaSurvey {
       throw new MalformedMessageException(String.valueOf(malformed.getMessage()), malformed);
     }
     return () -> {
-      long chosenUpTo = group.get().chosenUpTo();
+      long chosenUpTo = status.view().chosenUpTo();
       for (Skip skip : skips.all()) {
         if (!context.isWitness() && skip.decidedAt() > chosenUpTo) {
           life.step(new LifeEvent.SkipLearned(skip, chosenUpTo, applier.heldUpTo()));
@@ -353,13 +349,13 @@ public final class ReplicaSurvey {
     // In this order, the applied instance counts only with the skips and the state it belongs to.
     LifeView before = life.view();
     MachinesTold.Builder state = MachinesTold.newBuilder().setAppliedUpTo(applier.appliedUpTo());
-    long chosenUpTo = group.get().chosenUpTo();
+    long chosenUpTo = status.view().chosenUpTo();
     long cleanedUpTo = services.resources().storage().log().cleanedUpTo(context.options().id());
     LifeView present = before.isStopped() ? before : life.view();
     state
         .setChosenUpTo(chosenUpTo)
         .setSkips(ByteString.copyFrom(applier.skips().encode()))
-        .setDeletedUpTo(Math.max(coveredUpTo.getAsLong(), cleanedUpTo))
+        .setDeletedUpTo(Math.max(status.coveredUpTo(), cleanedUpTo))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
         .setFollowsAllDecisions(true)

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /**
  * Captures the states of the machines of one group when a comparison with other nodes is due: after
@@ -30,22 +29,17 @@ final class StateCapture {
 
   private final GroupOptions options;
   private final StateComparison comparison;
-  private final Supplier<GroupView> group;
+  private final ReplicaStatus status;
   private final LifeLoop life;
 
   /** Whether the machines have loaded a checkpoint. */
   private boolean hasLoaded;
 
-  /**
-   * Creates the capture of one group.
-   *
-   * @param group returns the present state of the group
-   */
   StateCapture(
-      GroupOptions options, StateComparison comparison, Supplier<GroupView> group, LifeLoop life) {
+      GroupOptions options, StateComparison comparison, ReplicaStatus status, LifeLoop life) {
     this.options = options;
     this.comparison = comparison;
-    this.group = group;
+    this.status = status;
     this.life = life;
   }
 
@@ -84,7 +78,7 @@ final class StateCapture {
   }
 
   private StateComparison.Source source(Applier applier, Decision decision, long instance) {
-    GroupView now = group.get();
+    GroupView now = status.view();
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
     List<Class<?>> code = new ArrayList<>();

@@ -4,7 +4,6 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.util.RequestBounds;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +46,15 @@ final class WaitLimit {
   /** In one period, the estimated rate falls at most to this share of its former value. */
   private static final double KEPT_RATE = 0.9;
 
+  /** The distance to the other nodes. */
+  interface Distance {
+    /** Returns the time until a majority of the nodes can have answered. */
+    long roundTripNanos();
+  }
+
   private final int group;
   private final RequestBounds ofNode;
-  private final LongSupplier roundTripNanos;
+  private final Distance distance;
 
   /** The answers in the present period, and its start. Guarded by this object. */
   private long answers;
@@ -74,12 +79,11 @@ final class WaitLimit {
    * Creates the limit of a group.
    *
    * @param ofNode counts the waiting proposals of all groups of the node
-   * @param roundTripNanos returns the time until a majority of the nodes can have answered
    */
-  WaitLimit(int group, RequestBounds ofNode, LongSupplier roundTripNanos, long now) {
+  WaitLimit(int group, RequestBounds ofNode, Distance distance, long now) {
     this.group = group;
     this.ofNode = ofNode;
-    this.roundTripNanos = roundTripNanos;
+    this.distance = distance;
     this.periodStart = now;
     this.lastAnswer = now - CALM_NANOS;
     this.lastShort = now;
@@ -115,7 +119,7 @@ final class WaitLimit {
     if (waitedNanos <= LONGEST_WAIT_NANOS) {
       return false;
     }
-    long queued = waitedNanos - 4 * roundTripNanos.getAsLong();
+    long queued = waitedNanos - 4 * distance.roundTripNanos();
     return queued > SLOW_WAIT_NANOS
         || (queued > LONGEST_WAIT_NANOS && ofNode.taken() >= FREE_ON_NODE / 2);
   }
@@ -158,7 +162,7 @@ final class WaitLimit {
     rate = Math.max((double) answers / period, KEPT_RATE * rate);
     answers = 0;
     periodStart = now;
-    long longest = LONGEST_WAIT_NANOS + 4 * roundTripNanos.getAsLong();
+    long longest = LONGEST_WAIT_NANOS + 4 * distance.roundTripNanos();
     limit = (int) Math.min(Integer.MAX_VALUE, Math.max(FREE_IN_GROUP, rate * longest));
     refusal = null;
   }

@@ -2,10 +2,9 @@ package io.github.skywalker.paxos.peers;
 
 import io.github.skywalker.paxos.peers.Heartbeats.Advance;
 import io.github.skywalker.paxos.peers.Heartbeats.GroupProgress;
-import java.util.HashMap;
+import io.github.skywalker.util.IntMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
@@ -39,7 +38,7 @@ public final class GroupReports {
     }
   }
 
-  private final Map<Integer, Report> byGroup = new HashMap<>();
+  private final IntMap<Report> byGroup = new IntMap<>();
   private final ChangeLog<Report> changes = new ChangeLog<>(report -> report.changedAt);
   private final ChangeLog<Report> advances = new ChangeLog<>(report -> report.advancedAt);
   private final Set<Integer> ended = new LinkedHashSet<>();

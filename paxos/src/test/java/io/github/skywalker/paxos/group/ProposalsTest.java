@@ -75,13 +75,9 @@ final class ProposalsTest {
         1,
         options,
         ofNode,
-        () -> view,
-        () -> true,
-        () -> 0,
+        new Leading(view),
         new NewMachines(1, options),
         (machine, required) -> null,
-        () -> true,
-        () -> 0,
         0);
   }
 
@@ -89,7 +85,7 @@ final class ProposalsTest {
   @Test
   void proposalsThatWouldWaitTooLongAreRefused() {
     RequestBounds ofNode = new RequestBounds("proposals on this node", 100_000, 1 << 20);
-    Quota ofOthers = new Quota("proposals", 2, 100_000, 0, ofNode);
+    Quota ofOthers = new Quota(id -> "proposals in group " + id, 2, 100_000, 0, ofNode);
     for (int i = 0; i < WaitLimit.FREE_ON_NODE; i++) {
       assertTrue(ofOthers.take(0));
     }

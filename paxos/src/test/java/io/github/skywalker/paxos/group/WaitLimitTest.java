@@ -19,7 +19,8 @@ class WaitLimitTest {
       (int) TimeUnit.NANOSECONDS.toMillis(WaitLimit.LONGEST_WAIT_NANOS) * PER_MILLI;
 
   private final RequestBounds ofNode = new RequestBounds("proposals", 1_000_000, 0);
-  private final Quota ofGroups = new Quota("proposals", 1, 1_000_000, 0, ofNode);
+  private final Quota ofGroups =
+      new Quota(id -> "proposals in group " + id, 1, 1_000_000, 0, ofNode);
   private long roundTripNanos;
   private long now = 1;
   private final WaitLimit limit = new WaitLimit(3, ofNode, () -> roundTripNanos, now);

@@ -220,8 +220,9 @@ public final class PeerGroups {
     HostedReplica hosted = peer.groups.get(mark.group());
     if (hosted == null) {
       hosted = new HostedReplica(mark, peer.contact, now);
-      peer.groups.put(mark.group(), hosted);
-      reported.add(mark.group());
+      Integer group = mark.group(); // Boxed once for both tables.
+      peer.groups.put(group, hosted);
+      reported.add(group);
       changes.publish(mark.group());
       return hosted;
     }
