@@ -257,6 +257,12 @@ public final class CrashDisk implements Disk {
     return existing(file).current.toArray();
   }
 
+  /** Returns the synced content of a file; empty if its name is not synced. */
+  public synchronized byte[] durableContentOf(Path file) {
+    DiskNode node = durableNames.get(file);
+    return node == null ? new byte[0] : node.durable.toArray();
+  }
+
   @Override
   public synchronized boolean exists(Path path) {
     return isRoot(path) || names.containsKey(path);

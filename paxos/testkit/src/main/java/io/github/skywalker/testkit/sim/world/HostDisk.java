@@ -4,7 +4,9 @@ import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.simulation.CrashDisk.Operation;
 import io.github.skywalker.storage.checkpoint.CheckpointCopies;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -14,6 +16,9 @@ import java.util.function.Consumer;
 public final class HostDisk {
 
   private static final String CHECKPOINT = "checkpoint-";
+
+  /** The size of a magic number, a length and a checksum. */
+  private static final int COPIES_HEADER_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
   /** The data directory of the node. */
   private static final Path DATA = Path.of("/data").toAbsolutePath();
@@ -146,10 +151,24 @@ public final class HostDisk {
           }
         }
       }
+      copiedCheckpoint(group).ifPresent(held::add);
       return held;
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);
     }
+  }
+
+  /** Returns the checkpoint of a group that a start restores from its synced copy. Rule C21. */
+  private OptionalLong copiedCheckpoint(int group) {
+    ByteBuffer file = ByteBuffer.wrap(disk.durableContentOf(DATA.resolve(CheckpointCopies.FILE)));
+    long end = file.hasRemaining() ? file.getLong(Long.BYTES) : 0;
+    long instance = 0;
+    for (int at = COPIES_HEADER_BYTES; at < end; at += file.getInt(at)) {
+      if (file.getInt(at + Integer.BYTES) == group) {
+        instance = file.getLong(at + 2 * Integer.BYTES);
+      }
+    }
+    return instance == 0 ? OptionalLong.empty() : OptionalLong.of(instance);
   }
 
   /** Sets a listener for the deletion of checkpoints. */
