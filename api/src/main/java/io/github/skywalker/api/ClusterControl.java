@@ -345,8 +345,9 @@ public interface ClusterControl {
    * @return {@link Status#OK} when the decision is stored; the transfers follow. {@link
    *     Status#CONFLICT} if there is nothing to decide, an earlier decision has replaced the named
    *     state, or the machines of the named replica have stopped. {@link Status#UNAVAILABLE} if
-   *     that replica does not answer. {@link Status#INVALID_NODE} if the named node is no full
-   *     member, and has no digest in the dispute.
+   *     that replica does not answer, or if most full members have not heard of the decision yet.
+   *     {@link Status#INVALID_NODE} if the named node is no full member, and has no digest in the
+   *     dispute.
    */
   default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();

@@ -219,6 +219,24 @@ final class DisputeTest {
   }
 
   @Test
+  void aDecisionSucceedsOnlyWhenNoMajorityCanServeWithoutIt() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = lab.hook(2);
+      outvoteThird(lab);
+      lab.doubling.clear();
+      world.loses = message -> true;
+
+      ControlResult alone = lab.resolve(2, 2);
+
+      assertEquals(24, lab.read(0));
+      assertEquals(Status.UNAVAILABLE, alone.status());
+      world.loses = message -> false;
+      Wait.seconds(10).until(() -> lab.resolve(2, 2).status(), Status.OK::equals);
+      assertEquals(12, lab.read(0));
+    }
+  }
+
+  @Test
   void theBackupOfAWaitingReplicaHasItsOwnState() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);

@@ -309,14 +309,27 @@ public final class Disputes {
                         + failed
                         + ". Repeat the call");
               }
-              int winner = known.decision().node();
-              return winner == node
-                  ? result(Status.OK, describeDecision(node))
-                  : result(
-                      Status.CONFLICT,
-                      "another call has named node " + winner + " at the same time");
+              return outcome(node, known.decision().node(), answers);
             },
             context.checkpointLoop());
+  }
+
+  /** A majority that has missed the decision can still serve from the other states. */
+  private CompletableFuture<ControlResult> outcome(
+      int node, int winner, Map<Integer, MachinesTold> answers) {
+    if (winner != node) {
+      return result(Status.CONFLICT, "another call has named node " + winner + " at the same time");
+    }
+    List<Integer> silent =
+        roles.full().stream().filter(each -> !answers.containsKey(each)).toList();
+    return 2 * silent.size() > roles.full().size()
+        ? result(
+            Status.UNAVAILABLE,
+            "the decision is stored here, but the nodes "
+                + silent
+                + " have not answered, and may still serve their states. Repeat the call when they"
+                + " are connected")
+        : result(Status.OK, describeDecision(node));
   }
 
   private String describeDecision(int node) {
