@@ -13,11 +13,18 @@ public final class UnappliedBudget {
   private static final AtomicLongFieldUpdater<Share> BYTES =
       AtomicLongFieldUpdater.newUpdater(Share.class, "bytes");
 
+  private final long maxBytes;
   private final AtomicLong freeBytes;
 
   /** Creates a budget of which nothing is used. */
   public UnappliedBudget(long maxBytes) {
+    this.maxBytes = maxBytes;
     this.freeBytes = new AtomicLong(maxBytes);
+  }
+
+  /** Returns the bytes that all groups hold. */
+  public long usedBytes() {
+    return maxBytes - freeBytes.get();
   }
 
   /** Returns the unused part, in bytes; 0 if the budget is used up or exceeded. */

@@ -135,6 +135,9 @@ public final class HookedWorld implements World {
   /** The size of the disk in bytes, as the disk reports it. */
   volatile long diskBytes = Long.MAX_VALUE;
 
+  /** The bytes that the node has read from its files. */
+  final AtomicLong readBytes = new AtomicLong();
+
   /** The pages that the node has written. */
   final UsedPages usedPages = new UsedPages();
 
@@ -584,7 +587,9 @@ public final class HookedWorld implements World {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
       ask(Operation.READ, path);
-      return file.read(into, position);
+      int bytes = file.read(into, position);
+      readBytes.addAndGet(Math.max(0, bytes));
+      return bytes;
     }
 
     @Override

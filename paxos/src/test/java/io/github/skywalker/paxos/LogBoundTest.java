@@ -174,6 +174,35 @@ final class LogBoundTest {
   }
 
   @Test
+  void aStartReadsTheLogOnceAndTheValuesThatItExecutesOnceMore() throws IOException {
+    logBound = Long.MAX_VALUE / 2;
+    startCluster();
+    write(3 * ROUNDS_FOR_BOUND);
+    cluster.stop(0);
+    long files = logBytes(0);
+    executed = 0;
+    HookedWorld world = world();
+    world.faults = // The machines are faster than the disk.
+        (operation, file) -> {
+          if (operation == Operation.READ) {
+            VirtualBed.work(Duration.ofNanos(200_000));
+          }
+          return null;
+        };
+    cluster.worlds.put(0, world);
+
+    cluster.start(0).ready().join();
+    assertAllCounted(0);
+
+    long values = executed * VALUE_BYTES;
+    long read = world.readBytes.get();
+    assertEquals((long) rounds * GROUPS, executed);
+    assertTrue(
+        read <= files + 1.25 * values,
+        read + " bytes for files of " + files + " and values of " + values);
+  }
+
+  @Test
   void aNodeThatWasAwayBrieflyLearnsFromTheLogAndAnotherFromCheckpoints() throws IOException {
     startCluster();
     write(2 * ROUNDS_FOR_BOUND);

@@ -70,7 +70,7 @@ class MonthOfChurnTest {
   private static final Duration QUIET_TIME = ofMinutes(12);
 
   // The remainder that sizing.md states, in bytes on each node.
-  private static final int HEAP_PER_REMOVED_NODE = 6_000;
+  private static final int HEAP_PER_REMOVED_NODE = 3_000;
   private static final int DISK_PER_REMOVED_NODE = 500;
   private static final int ROW_OF_REMOVED_NODE = 150;
 

@@ -50,10 +50,10 @@ public final class GroupOpener {
           + " by a new one with a new id and an empty data directory.";
 
   /**
-   * The memory for replayed values that wait for the machines of one group. The log is read faster
+   * The memory for replayed values that wait for the machines of all groups. The log is read faster
    * than the values once arrived, so a start would otherwise need more memory than running did.
    */
-  private static final long MAX_REPLAY_HELD_BYTES = 1 << 20;
+  private static final long MAX_REPLAY_HELD_BYTES = 16 << 20;
 
   /** Groups with the same founders share one object, which stays in the processor's cache. */
   private static final Interner<Membership> FOUNDERS = Interners.newWeakInterner();
@@ -507,10 +507,13 @@ public final class GroupOpener {
     }
   }
 
-  /** The share keeps the sum small on a node with many groups. */
+  /**
+   * Only a few groups open at once, so each may use all the memory that is free. A value is read
+   * again only if the machines have fallen behind by that much.
+   */
   private long maxHeldBytes() {
-    long limit = Math.min(MAX_REPLAY_HELD_BYTES, tailShare.getAsLong());
-    return Math.min(limit, group.maxUnappliedBytes());
+    boolean isUsedUp = services.limits().unapplied().usedBytes() > MAX_REPLAY_HELD_BYTES;
+    return isUsedUp ? 0 : group.maxUnappliedBytes();
   }
 
   /**

@@ -284,6 +284,7 @@ final class ManagementLoop {
         told.remove(id); // It registers again, or is forgotten when it is down.
       } else {
         network.forget(id);
+        view.forgetReports(id);
       }
     }
   }

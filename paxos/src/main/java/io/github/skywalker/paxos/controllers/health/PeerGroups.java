@@ -42,6 +42,9 @@ public final class PeerGroups {
     /** Whether a group that is not in {@link #groups} is not open on the peer. */
     volatile boolean isComplete;
 
+    /** Whether its reports are to be dropped when its connection ends. */
+    boolean isRemoved;
+
     volatile boolean isClosing;
 
     /** Unlike {@link #isClosing}, a wrong clock or a drain does not set this. */
@@ -103,7 +106,30 @@ public final class PeerGroups {
     Peer peer = peers.get(node);
     if (peer != null) {
       peer.beginContact();
+      if (peer.isRemoved) {
+        dropReports(node, peer);
+      }
     }
+  }
+
+  /**
+   * Frees the reports of a node that has left the cluster. That waits for the end of its
+   * connection, because a peer repeats all its reports only on a new one.
+   */
+  public void removed(int node) {
+    Peer peer = peers.get(node);
+    if (peer != null && isConnected(node)) {
+      peer.isRemoved = true;
+    } else if (peer != null) {
+      dropReports(node, peer);
+    }
+  }
+
+  private void dropReports(int node, Peer peer) {
+    Peer empty = new Peer(peer.boot);
+    empty.hasClosed = peer.hasClosed;
+    peers.put(node, empty);
+    peer.groups.keySet().forEach(this::left);
   }
 
   /**
@@ -128,6 +154,7 @@ public final class PeerGroups {
     if (heartbeat.changeNumber() != Heartbeats.WITHHELD) { // Otherwise it replaces no earlier one.
       peer.lastSentNanos = heartbeat.sentNanos();
     }
+    peer.isRemoved = false;
     peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
     peer.reached = heartbeat.links().reached();
     if (wasSilent) {

@@ -30,6 +30,7 @@ import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class ClusterView {
   private final Grants grants;
   private final HeardCopies heard;
   private final Clock clock;
+  private final Executor heartbeatLoop;
   private final Labels labels;
   private final NodeDirectory directory;
 
@@ -60,6 +62,7 @@ public final class ClusterView {
     this.peers = peers;
     this.grants = grants;
     this.clock = resources.clock();
+    this.heartbeatLoop = resources.loops().ofHeartbeats();
     this.labels = resources.labels();
     this.heard = new HeardCopies(peers, grants, clock);
     this.directory = resources.storage().directory();
@@ -89,6 +92,11 @@ public final class ClusterView {
 
   public boolean isConnected(int node) {
     return peers.isConnected(node);
+  }
+
+  /** Frees the reports of a node that the catalog has removed. */
+  public void forgetReports(int node) {
+    heartbeatLoop.execute(() -> peers.removed(node));
   }
 
   /** Whether a node is this one, or is connected and was heard from within the lease. */

@@ -23,4 +23,20 @@ class PeerGroupsTest {
     assertFalse(peers.lacks(2, 7));
     assertTrue(peers.lacks(2, 8));
   }
+
+  @Test
+  void theReportsOfARemovedNodeAreDroppedWhenItsConnectionEnds() {
+    PeerGroups peers = new PeerGroups(1, false, ChangedGroups.unobserved());
+    var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
+    peers.connected(2);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), true, 0);
+
+    peers.removed(2);
+    assertTrue(peers.groupsOf(2).contains(7));
+
+    peers.disconnected(2);
+    assertTrue(peers.groupsOf(2).isEmpty());
+    assertTrue(peers.reportedGroups().isEmpty());
+    assertFalse(peers.lacks(2, 7));
+  }
 }
