@@ -1,6 +1,5 @@
 package io.github.skywalker.api;
 
-import io.github.skywalker.util.Sharing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * The founding members, state machines, limits and timing of one group on one node.
@@ -50,7 +48,7 @@ public final class GroupOptions {
       long keptInstances,
       long digestInstances) {}
 
-  private static final UnaryOperator<Settings> SHARED = Sharing.ofEqual();
+  private static final SharedValues<Settings, Settings> SHARED = new SharedValues<>(same -> same);
 
   private final int id;
   private final Optional<Membership> membership;
@@ -70,7 +68,7 @@ public final class GroupOptions {
     this.membershipListeners = List.copyOf(builder.membershipListeners);
     this.groupListeners = List.copyOf(builder.groupListeners);
     this.values =
-        SHARED.apply(
+        SHARED.of(
             new Settings(
                 builder.useMaster,
                 builder.forwardToMaster,

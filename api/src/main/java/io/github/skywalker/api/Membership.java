@@ -1,6 +1,5 @@
 package io.github.skywalker.api;
 
-import io.github.skywalker.util.Sharing;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +25,8 @@ public record Membership(long version, SortedSet<Member> members) {
   public static final int MAX_MEMBERS = 63;
 
   /** Many groups have the same members. */
-  private static final Function<List<Member>, SortedSet<Member>> SETS =
-      Sharing.byKey(members -> Collections.unmodifiableSortedSet(new TreeSet<>(members)));
+  private static final SharedValues<List<Member>, SortedSet<Member>> SETS =
+      new SharedValues<>(members -> Collections.unmodifiableSortedSet(new TreeSet<>(members)));
 
   /**
    * Copies and checks the members.
@@ -48,7 +46,7 @@ public record Membership(long version, SortedSet<Member> members) {
           other == null || other.equals(member),
           () -> "Two members of a membership have the same node id: " + other + " and " + member);
     }
-    members = SETS.apply(List.copyOf(byId.values()));
+    members = SETS.of(List.copyOf(byId.values()));
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.cluster;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -18,7 +20,6 @@ import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.LabelingLogger;
-import io.github.skywalker.util.Sharing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,7 +31,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +66,7 @@ public final class PeerDirectory {
    */
   private record Known(List<Member> members, Set<Integer> others) {}
 
-  private static final UnaryOperator<Known> SHARED = Sharing.ofEqual();
+  private static final Interner<Known> SHARED = Interners.newWeakInterner();
 
   /** The nodes of all groups. */
   private static final class KnownNodes implements Tally.Sums<Known> {
@@ -169,7 +169,7 @@ public final class PeerDirectory {
     Set<Integer> others = new HashSet<>(group.heardOf());
     others.add(self.nodeId());
     others.removeIf(newest(group)::contains);
-    return SHARED.apply(new Known(List.copyOf(members), Set.copyOf(others)));
+    return SHARED.intern(new Known(List.copyOf(members), Set.copyOf(others)));
   }
 
   /** Tells the network which nodes are members now. */

@@ -1,14 +1,14 @@
 package io.github.skywalker.paxos.core;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.util.Sharing;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Decides when a grant to a master whose connections have closed is overridden, and remembers for
@@ -19,7 +19,7 @@ public final class FastFailover {
   /** A connection must stay closed for this part of the lease: 40 ms by default. */
   private static final int GRACE_PARTS = 50;
 
-  private static final UnaryOperator<Map<Integer, Integer>> SHARED = Sharing.ofEqual();
+  private static final Interner<Map<Integer, Integer>> SHARED = Interners.newWeakInterner();
 
   private final Replica.Options options;
   private final Grants grants;
@@ -54,7 +54,7 @@ public final class FastFailover {
     if (hasOption != (peers.getOrDefault(node, 0) == boot)) {
       Map<Integer, Integer> changed = new TreeMap<>(peers);
       var unused = hasOption ? changed.put(node, boot) : changed.remove(node);
-      peers = SHARED.apply(changed);
+      peers = SHARED.intern(changed);
     }
   }
 
