@@ -120,7 +120,8 @@ final class LogBoundChurnTest {
                 ? managed
                 : managed
                     .clientsMaySubscribe(true)
-                    .groupType(TYPE, group -> cluster.groupOptions.apply(group).machine(new Counter()));
+                    .groupType(
+                        TYPE, group -> cluster.groupOptions.apply(group).machine(new Counter()));
     cluster.start(place);
   }
 
@@ -203,8 +204,12 @@ final class LogBoundChurnTest {
           byte[] count = group.query(new byte[0], ReadConsistency.LINEARIZABLE).join();
           assertEquals(sent.size(), Longs.fromByteArray(count), name);
           List<Long> events = new ArrayList<>();
-          try (FeedSubscription unused =
-              group.feed().fromOldest().listen(event -> events.add(Longs.fromByteArray(event.value())))) {
+          FeedSubscription feed =
+              group
+                  .feed()
+                  .fromOldest()
+                  .listen(event -> events.add(Longs.fromByteArray(event.value())));
+          try (feed) {
             Wait.seconds(30).until(events::size, size -> size >= sent.size());
           }
           assertEquals(LongStream.rangeClosed(1, sent.size()).boxed().toList(), events, name);
@@ -291,8 +296,7 @@ final class LogBoundChurnTest {
     cluster.worlds.get(2).full = true;
     cluster.worlds.get(2).faults =
         (operation, file) ->
-            operation == Operation.WRITE
-                    && file.endsWith(CheckpointCopies.FILE)
+            operation == Operation.WRITE && file.endsWith(CheckpointCopies.FILE)
                 ? new IOException("No space left on device")
                 : null;
     write(3 * ROUNDS_FOR_BOUND);
