@@ -332,6 +332,21 @@ final class ShardsTest {
   }
 
   @Test
+  void aHeldQueryEndsAtItsTimeoutBehindARequestWithALongerOne() {
+    created(2);
+    Shards shards = ofNewClient();
+    cluster.close();
+
+    CompletableFuture<ProposeResult> patient = shards.of("a").propose(ALL);
+    CompletableFuture<byte[]> brief = shards.withTimeout(Duration.ofSeconds(1)).of("b").query(ALL);
+    VirtualBed.pass(Duration.ofSeconds(2));
+
+    assertTrue(brief.isDone());
+    assertFails(Status.TIMEOUT, "", brief);
+    assertFalse(patient.isDone());
+  }
+
+  @Test
   void aNewClientFindsTheShardsWhileTheCatalogHasNoMajority() {
     created(2).of("key").propose(bytes("value")).join();
     cluster.stop(1);

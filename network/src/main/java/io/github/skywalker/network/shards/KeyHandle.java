@@ -168,6 +168,10 @@ final class KeyHandle implements GroupHandle {
     if (group != null) {
       send.accept(group, shards.timeout());
     } else {
+      if (counts.holdsLongerThan(shards.name(), shards.timeout())) {
+        // Held requests end in their order, so the timeout of a lookup must end this query.
+        var unused = shards.askForGroups().whenComplete((groups, failure) -> fail(answer, failure));
+      }
       hold(
           question.length,
           shards.timeout(),
@@ -177,6 +181,13 @@ final class KeyHandle implements GroupHandle {
                   new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));
     }
     return answer;
+  }
+
+  private static void fail(CompletableFuture<?> answer, @Nullable Throwable failure) {
+    if (failure != null) {
+      ControlResult why = ControlResult.ofFailure(failure);
+      answer.completeExceptionally(new NodeException(why.status(), why.detail()));
+    }
   }
 
   private <T extends @Nullable Object> void pass(

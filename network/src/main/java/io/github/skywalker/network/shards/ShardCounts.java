@@ -59,6 +59,9 @@ final class ShardCounts {
   private int heldRequests;
   private long heldBytes;
 
+  /** No held request has a later deadline. */
+  private long latestDeadline;
+
   /** Counts the changes to another cluster. */
   private int cluster;
 
@@ -82,6 +85,11 @@ final class ShardCounts {
 
   synchronized boolean holdsRequests(String name) {
     return held.containsKey(name);
+  }
+
+  /** Returns whether a new request may wait behind one that ends after its own timeout. */
+  synchronized boolean holdsLongerThan(String name, Duration timeout) {
+    return held.containsKey(name) && latestDeadline - clock.nanos() > timeout.toNanos();
   }
 
   /** Asks the cluster for the groups of shards, even if they are known. */
@@ -159,6 +167,9 @@ final class ShardCounts {
   private void add(String name, Held request) {
     ArrayDeque<Held> queue = held.computeIfAbsent(name, first -> new ArrayDeque<>());
     queue.add(request);
+    if (heldRequests == 0 || request.deadline - latestDeadline > 0) {
+      latestDeadline = request.deadline;
+    }
     heldRequests++;
     heldBytes += request.bytes;
     if (queue.size() == 1) {
