@@ -117,9 +117,10 @@ public final class Applier {
    * the one that calls {@link #add}.
    *
    * @param state the state of the group after the last added value
+   * @param maxUsedBytes the part of the node's budget that may be in use
    */
-  public void expectValues(BuiltInState state) {
-    queue.expectValues(state);
+  public void expectValues(BuiltInState state, long maxUsedBytes) {
+    queue.expectValues(state, maxUsedBytes);
   }
 
   /**

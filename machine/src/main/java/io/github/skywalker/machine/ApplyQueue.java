@@ -197,8 +197,8 @@ final class ApplyQueue {
   }
 
   /** See {@link Applier#expectValues}. */
-  void expectValues(BuiltInState state) {
-    beforeNext = budget.freeBytes() > 0 || state.isFoundingUnknown() ? null : state.copy();
+  void expectValues(BuiltInState state, long maxUsedBytes) {
+    beforeNext = budget.hasRoom(maxUsedBytes) || state.isFoundingUnknown() ? null : state.copy();
   }
 
   /** See {@link Applier#limit}. */

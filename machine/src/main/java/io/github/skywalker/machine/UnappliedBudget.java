@@ -22,9 +22,9 @@ public final class UnappliedBudget {
     this.freeBytes = new AtomicLong(maxBytes);
   }
 
-  /** Returns the bytes that all groups hold. */
-  public long usedBytes() {
-    return maxBytes - freeBytes.get();
+  /** Returns whether all groups together hold less than the budget, and less than a limit. */
+  boolean hasRoom(long maxUsedBytes) {
+    return maxBytes - freeBytes.get() < Math.min(maxBytes, maxUsedBytes);
   }
 
   /** Returns the unused part, in bytes; 0 if the budget is used up or exceeded. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.machine.Applier;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @VirtualTime
 final class NodeBoundsTest {
+  private static final int LARGE_VALUE_BYTES = 800_000;
+
+  /** The bound of a start for replayed values, and that for votes. */
+  private static final long START_BYTES = 16 << 20;
+
   @TempDir Path directory;
   private ManagedCluster cluster;
 
@@ -199,6 +206,78 @@ final class NodeBoundsTest {
 
     assertFalse(HeldInstances.holdsChosen(replicas.get(early), last));
     assertEquals(Status.OK, cluster.node(0).propose(early, new byte[1]).join().status());
+  }
+
+  /**
+   * Creates groups, and writes large values to each. Together they exceed the bounds of a start.
+   */
+  private List<Integer> writeLargeValues(int valuesOfGroup) {
+    List<Integer> groups =
+        IntStream.range(0, 40).mapToObj(i -> createGroup("g" + i, "large")).toList();
+    try (VirtualClient client = VirtualClient.connect(cluster.address(1))) {
+      for (int i = 0; i < valuesOfGroup * groups.size(); i++) {
+        byte[] value = new byte[LARGE_VALUE_BYTES];
+        assertEquals(
+            Status.OK, client.group("g" + i % groups.size()).propose(value).join().status());
+      }
+    }
+    pass(ofSeconds(1));
+    return groups;
+  }
+
+  @Test
+  void aStartDoesNotLoadTheLastValueOfEachGroupAsAVote() throws IOException {
+    cluster.managedOptions =
+        managed -> managed.groupType("large", group -> group.machine(command -> null));
+    cluster.worlds.put(0, new HookedWorld());
+    cluster.startFirst(3);
+    writeLargeValues(1);
+    cluster.worlds.get(0).losesTo = node -> true; // A change of the master would write a hint.
+    cluster.stop(0);
+    long[] votes = {0};
+    cluster.probe =
+        new Probe() {
+          @Override
+          public void recovered(int group, Replica replica) {
+            votes[0] += replica.voteBytes();
+          }
+        };
+    cluster.worlds.put(0, new HookedWorld());
+
+    cluster.start(0).ready().join();
+
+    assertTrue(votes[0] > 0 && votes[0] <= START_BYTES, votes[0] + " bytes of votes");
+  }
+
+  @Test
+  void aStartWithSlowMachinesDoesNotHoldAValueOfEachGroup() throws IOException {
+    Duration[] time = {Duration.ZERO};
+    StateMachine slow =
+        command -> {
+          VirtualBed.work(time[0]);
+          return null;
+        };
+    cluster.managedOptions = managed -> managed.groupType("large", group -> group.machine(slow));
+    cluster.startFirst(3);
+    List<Integer> groups = writeLargeValues(2);
+    cluster.stop(0);
+    time[0] = Duration.ofMillis(300);
+    long[] most = {0};
+
+    CompletableFuture<Void> ready = cluster.start(0).ready();
+    await(
+        () -> {
+          List<Applier> open =
+              groups.stream()
+                  .filter(id -> cluster.node(0).groups().contains(id))
+                  .map(id -> replica(0, id).applier())
+                  .toList();
+          most[0] = Math.max(most[0], open.stream().mapToLong(Applier::heldBytes).sum());
+          return ready.isDone() && open.stream().allMatch(each -> each.unappliedBytes() == 0);
+        });
+
+    assertTrue(most[0] > START_BYTES / 2, "the machines have not lagged");
+    assertTrue(most[0] <= START_BYTES + 2 * LARGE_VALUE_BYTES, most[0] + " bytes were held");
   }
 
   private static Object work(Execution command) {

@@ -85,11 +85,11 @@ final class SlowMachineTest {
     }
   }
 
-  /** A node reads its log much faster than it has received the values. */
+  /** A node reads its log much faster than it has received the values. It holds 16 MiB. */
   @Test
   void aStartKeepsOnlyAFewValuesOfTheLogInMemory() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 1).startFounders()) {
-      for (int i = 0; i < 12; i++) {
+      for (int i = 0; i < 64; i++) {
         assertEquals(Status.OK, cluster.propose(1, i + "x".repeat(500_000)).status());
       }
       List<String> executed = cluster.machine(1).executed;
@@ -99,9 +99,9 @@ final class SlowMachineTest {
 
       Group slow = ((PaxosNode) cluster.start(1, blocked)).find(0);
 
-      assertTrue(slow.applier().unappliedBytes() > 5_000_000);
+      assertTrue(slow.applier().unappliedBytes() > 30_000_000);
       long held = slow.applier().heldBytes();
-      assertTrue(held < 2 << 20, held + " bytes are held");
+      assertTrue(held < 17 << 20, held + " bytes are held");
       blocked.release();
       cluster.catchUp(1);
       assertEquals(executed, blocked.executed);

@@ -253,7 +253,7 @@ public sealed interface Event {
     }
   }
 
-  /** The log must show all values that are known to be chosen. Rule W3. */
+  /** The log must show all values that are known to be chosen. Rules Q21, W3. */
   record WriteHint() implements Event {
     @Override
     public void to(Handler handler) {

@@ -737,6 +737,11 @@ public final class Replica {
 
   /* State for the node and for reports. */
 
+  /** The bytes of the votes above {@code chosenUpTo}. */
+  public long voteBytes() {
+    return instances.openBytes();
+  }
+
   /** The replicated state; not to be changed. */
   public BuiltInState state() {
     return state;

@@ -3,14 +3,17 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.core.Write;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: group loop, unless a method says otherwise.
  */
-public final class GroupLoop implements PeerEvents.Subscriber {
+public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter {
 
   private static final LabelingLogger log = new LabelingLogger(GroupLoop.class);
 
@@ -83,6 +86,15 @@ public final class GroupLoop implements PeerEvents.Subscriber {
 
   /** Whether the group has returned to this node, and does not vote yet. */
   private boolean returns;
+
+  /** The bytes of the replica's votes after its last step. */
+  private long voteBytes;
+
+  /** The bytes of the values that the log shows as votes. */
+  private long loggedVoteBytes;
+
+  /** The bytes that {@link ChosenVotes} was last told. */
+  private long chosenVoteBytes;
 
   /* The results of the last checkThresholds. */
   private boolean isSteady;
@@ -143,16 +155,25 @@ public final class GroupLoop implements PeerEvents.Subscriber {
    * the log or a checkpoint.
    *
    * @param machinesTrusted whether the state of the machines is intact (Rule C6)
-   * @param maxHeldBytes the memory for values that wait for the machines. Further values are read
-   *     from the log again.
    */
-  void replay(List<Outcome> outcomes, boolean machinesTrusted, long maxHeldBytes) {
+  void replay(List<Outcome> outcomes, boolean machinesTrusted) {
     outcomeHandler.trustMachines(machinesTrusted);
     outcomes.forEach(outcome -> outcome.to(outcomeHandler));
     outcomeHandler.trustMachines(false);
-    if (applier.limit(replica.state(), maxHeldBytes)) {
+    if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
       applier.setReadableUpTo(replica.chosenUpTo());
     }
+  }
+
+  /**
+   * Passes the next chosen value of the log to the core and the machines.
+   *
+   * @param maxHeldBytes the memory for the waiting values of all groups. Further values are read
+   *     from the log again.
+   */
+  void replayChosen(long instance, Value value, long maxHeldBytes) {
+    applier.expectValues(replica.state(), maxHeldBytes);
+    replay(replica.replayChosen(instance, value), true);
   }
 
   /**
@@ -222,6 +243,8 @@ public final class GroupLoop implements PeerEvents.Subscriber {
   void opened(@Nullable String found) {
     fault = found;
     groupLog.stored(replica.chosenUpTo());
+    voteBytes = replica.voteBytes();
+    loggedVoteBytes = voteBytes;
     publish();
     knownPeers.update(view());
     String why = found != null ? found : replica.damage();
@@ -329,7 +352,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     Ready ready = null;
     knownPeers.beforeStep(event);
     try {
-      applier.expectValues(replica.state());
+      applier.expectValues(replica.state(), Long.MAX_VALUE);
       ready = replica.step(event, clock.nanos());
       carryOut(event, ready, whenSynced);
     } catch (RuntimeException | Error fault) {
@@ -399,6 +422,7 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     if (!ready.writes.isEmpty() || !ready.afterSync.isEmpty()) {
       groupLog.append(ready, replica, () -> synced(ready, whenSynced));
     }
+    countChosenVotes(ready);
     tell(ready);
     outcomeHandler.checkMaster(); // A lease begins and ends without an outcome.
     if (checkpoints != null) {
@@ -407,6 +431,43 @@ public final class GroupLoop implements PeerEvents.Subscriber {
     if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
       tellReadable();
     }
+  }
+
+  /** Counts the votes that were chosen after the last record, and so are above its hint. */
+  private void countChosenVotes(Ready ready) {
+    long before = voteBytes;
+    voteBytes = replica.voteBytes();
+    if (!ready.writes.isEmpty()) { // A step can vote first, and then learn of its earlier votes.
+      boolean isHintOld = ready.writes.get(ready.writes.size() - 1).hint() < replica.chosenUpTo();
+      loggedVoteBytes = isHintOld ? before + bytesOfVotes(ready.writes) : voteBytes;
+    }
+    long bytes = loggedVoteBytes - voteBytes;
+    if (bytes <= ChosenVotes.MAX_UNCOUNTED_BYTES || view().participation() != Participation.VOTES) {
+      bytes = 0;
+    }
+    if (bytes != chosenVoteBytes) {
+      chosenVoteBytes = bytes;
+      services.limits().chosenVotes().set(this, bytes);
+    }
+  }
+
+  private static long bytesOfVotes(List<Write> writes) {
+    long bytes = 0;
+    for (int i = 0; i < writes.size(); i++) {
+      bytes += writes.get(i) instanceof Write.Accepted vote ? vote.value().bytes().length : 0;
+    }
+    return bytes;
+  }
+
+  /** Writes the hint, unless the executed values may be wrong (Rule V2). Thread: any. */
+  @Override
+  public void writeHint() {
+    loop.execute(
+        () -> {
+          if (chosenVoteBytes > 0 && replica.dispute() == null) {
+            step(new Event.WriteHint());
+          }
+        });
   }
 
   /** Lets other threads see the state of the replica. */

@@ -389,7 +389,7 @@ public final class GroupOpener {
       GroupImage image = found.image();
       opened.newMachines().loaded(CheckpointMachines.of(kept, image.instance()));
       OptionalInt lastChecksum = LastValueMark.read(kept.manifest(image.instance()));
-      opened.groupLoop().replay(replica.replayCheckpoint(image), trusted, maxHeldBytes());
+      opened.groupLoop().replay(replica.replayCheckpoint(image), trusted);
       lastChecksum.ifPresent(last -> replica.replayExecuted(image.instance(), last));
       long cleaned = store.cleanedUpTo(group.id());
       if (hint < image.instance()
@@ -471,9 +471,7 @@ public final class GroupOpener {
       }
       LogRecordCodec.Held held = LogRecordCodec.readHeld(record);
       if (instance <= hint) {
-        opened
-            .groupLoop()
-            .replay(replica.replayChosen(instance, held.value()), true, maxHeldBytes());
+        opened.groupLoop().replayChosen(instance, held.value(), MAX_REPLAY_HELD_BYTES);
       } else {
         replica.replayVote(instance, held.ballot(), held.value());
       }
@@ -508,15 +506,6 @@ public final class GroupOpener {
   }
 
   /**
-   * Only a few groups open at once, so each may use all the memory that is free. A value is read
-   * again only if the machines have fallen behind by that much.
-   */
-  private long maxHeldBytes() {
-    boolean isUsedUp = services.limits().unapplied().usedBytes() > MAX_REPLAY_HELD_BYTES;
-    return isUsedUp ? 0 : group.maxUnappliedBytes();
-  }
-
-  /**
    * Returns the instance up to which all instances are known to be chosen: the highest hint of all
    * records. It may be in any record, since the record of the highest instance is not always the
    * one that was written last. A value that is marked as chosen is a hint for its own instance: it
@@ -529,7 +518,7 @@ public final class GroupOpener {
         newest == null ? stateHint : Math.max(stateHint, LogRecordCodec.readHeld(newest).hint());
     for (long instance = hint + 1; instance <= last; instance++) {
       progress.reached(0, last); // Searching the log for hints replays nothing.
-      LogRecord record = store.read(group.id(), instance);
+      LogRecord record = instance == last ? newest : store.read(group.id(), instance);
       if (record != null) {
         LogRecordCodec.Held held = LogRecordCodec.readHeld(record);
         hint = Math.max(hint, held.knownChosen(instance));

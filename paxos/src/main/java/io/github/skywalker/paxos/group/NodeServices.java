@@ -48,6 +48,7 @@ public record NodeServices(
             SpillStore.onHeap(),
             new UnappliedBudget(group.maxUnappliedBytes()),
             limits.lagBudget,
+            limits.chosenVotes,
             limits.backlogs,
             limits.elections,
             limits.tailShare);
@@ -97,6 +98,7 @@ public record NodeServices(
    * @param results holds events, outputs and answers until their receivers take them
    * @param unapplied bounds the chosen values that wait for the machines
    * @param lagBudget bounds the votes of the groups in which the node lags
+   * @param chosenVotes bounds the votes that the next start loads
    * @param backlogs bounds the unanswered messages
    * @param tailShare returns how many bytes of chosen values each group may keep in memory for
    *     nodes that lag
@@ -107,6 +109,7 @@ public record NodeServices(
       SpillStore results,
       UnappliedBudget unapplied,
       LagBudget lagBudget,
+      ChosenVotes chosenVotes,
       BacklogBudget backlogs,
       ElectionLimit elections,
       LongSupplier tailShare) {}

@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.group.Announcer;
 import io.github.skywalker.paxos.group.CatalogFacts;
 import io.github.skywalker.paxos.group.CatchUpServer;
+import io.github.skywalker.paxos.group.ChosenVotes;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.HeartbeatState;
@@ -182,6 +183,7 @@ public final class NodeGroups {
         resources.storage().results(),
         new UnappliedBudget(options.maxUnappliedBytes()),
         new LagBudget(resources.world().lagBytes()),
+        new ChosenVotes(),
         new BacklogBudget(
             options.maxBacklogBytes(),
             () ->
