@@ -57,6 +57,11 @@ public final class VirtualPorts {
     };
   }
 
+  /** Closes a port and all connections of its node at once, as the end of a process does. */
+  public void cut(int port) {
+    serving.get(port).close();
+  }
+
   void free(int port) {
     bound.remove(port);
     serving.remove(port);

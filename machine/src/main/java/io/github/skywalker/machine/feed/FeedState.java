@@ -314,7 +314,7 @@ public final class FeedState {
 
   /** Replaces the state by that of a checkpoint. A state without files omits the old events. */
   public void restore(Disk disk, Path checkpoint) throws IOException {
-    if (!disk.exists(checkpoint.resolve(FeedDirectory.STATE))) {
+    if (!FeedDirectory.hasState(disk, checkpoint)) {
       clear();
       return;
     }

@@ -9,7 +9,7 @@ import java.util.Set;
  * long that each group would give up before it was answered, and begin again.
  *
  * <p>The groups beyond the limit wait in a queue. As soon as a group has finished, the first one in
- * the queue takes its place.
+ * the queue takes its place. Groups in which a request waits come first.
  *
  * <p>Thread: any.
  */
@@ -32,6 +32,9 @@ public final class ElectionLimit {
 
   /** The groups that wait, in the order of their requests. */
   private final Set<Candidate> queue = new LinkedHashSet<>();
+
+  /** Those that go before the others, and are no longer in {@link #queue}. */
+  private final Set<Candidate> urgent = new LinkedHashSet<>();
 
   /**
    * Makes a limit.
@@ -63,14 +66,21 @@ public final class ElectionLimit {
    * @return false if its turn has come in the meantime, and has to call {@link #leave}
    */
   synchronized boolean giveUp(Candidate group) {
-    return queue.remove(group);
+    return queue.remove(group) || urgent.remove(group);
+  }
+
+  /** A request waits for a group in the queue. */
+  synchronized void hurry(Candidate group) {
+    if (queue.remove(group)) {
+      urgent.add(group);
+    }
   }
 
   /** A group has finished. Its place passes to the first one in the queue. */
   void leave() {
     Candidate next;
     synchronized (this) {
-      var waiting = queue.iterator();
+      var waiting = (urgent.isEmpty() ? queue : urgent).iterator();
       if (!waiting.hasNext()) {
         present--;
         return;

@@ -178,6 +178,18 @@ final class ElectionTimer implements ElectionLimit.Candidate {
     return contends;
   }
 
+  /** Whether this node waits for its time to contend, or for the {@link ElectionLimit}. */
+  boolean isWaiting() {
+    return at != Grants.NEVER || waits;
+  }
+
+  /** A request waits for the election, so the group need not wait for idle ones. */
+  void hurry() {
+    if (isQueued()) {
+      electionLimit.hurry(this);
+    }
+  }
+
   /** Whether this group waits for the {@link ElectionLimit}. */
   boolean isQueued() {
     return waits && !turnBegun;

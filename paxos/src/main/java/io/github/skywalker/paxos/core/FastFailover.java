@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.core;
 
-import com.google.common.collect.Interner;
-import com.google.common.collect.Interners;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
@@ -18,8 +16,6 @@ public final class FastFailover {
 
   /** A connection must stay closed for this part of the lease: 40 ms by default. */
   private static final int GRACE_PARTS = 50;
-
-  private static final Interner<Map<Integer, Integer>> SHARED = Interners.newWeakInterner();
 
   private final Replica.Options options;
   private final Grants grants;
@@ -54,7 +50,7 @@ public final class FastFailover {
     if (hasOption != (peers.getOrDefault(node, 0) == boot)) {
       Map<Integer, Integer> changed = new TreeMap<>(peers);
       var unused = hasOption ? changed.put(node, boot) : changed.remove(node);
-      peers = SHARED.intern(changed);
+      peers = grants.share(changed);
     }
   }
 

@@ -162,15 +162,30 @@ public final class Lease {
     return true;
   }
 
-  /** Whether the newest grant of a member has a stamp that none of its confirmations has. */
+  /**
+   * Whether the newest grant of a connected member has a stamp that none of its confirmations has.
+   */
   boolean lacksConfirmation(int member) {
     View now = view;
     GrantStamp granted = grants.stampOf(member);
     return now.counts
         && member != self
+        && !grants.isDisconnected(member)
         && !granted.equals(GrantStamp.NONE)
         && IntStream.range(0, now.size())
             .noneMatch(i -> now.member(i) == member && now.stamp(i).equals(granted));
+  }
+
+  /** Whether the next grants of connected members extend the lease without more confirmations. */
+  boolean isRenewed() {
+    int[] nodes = view.voters.nodes();
+    int renewing = 0;
+    for (int node : nodes) {
+      boolean grantsAgain =
+          !grants.isDisconnected(node) && !grants.stampOf(node).equals(GrantStamp.NONE);
+      renewing += node == self || (grantsAgain && !lacksConfirmation(node)) ? 1 : 0;
+    }
+    return renewing > nodes.length / 2;
   }
 
   /**

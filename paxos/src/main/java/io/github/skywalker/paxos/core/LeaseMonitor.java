@@ -45,11 +45,29 @@ final class LeaseMonitor {
   /** Asks each member for a confirmation if none has the stamp of its newest grant. */
   void confirm(Ballot ballot, Voters voters, long now) {
     for (int node : voters.nodes()) {
-      if (lease.lacksConfirmation(node)) {
+      if (lease.lacksConfirmation(node) && !out.deliveries().isUnopenedAt(node)) {
         out.send(node, new Message.Confirm(ballot, 0));
       }
     }
     askAgainIfLacking(voters, now);
+  }
+
+  /**
+   * Whether the lease has begun or ended, or confirmations have to be asked for. A member changes
+   * its stamp again and again while it catches up. So the requests wait until the stamps have
+   * settled, unless the lease needs them to continue.
+   */
+  boolean needsGrants(Voters voters, boolean areSettled, long now) {
+    if ((withoutSince == Grants.NEVER) == (lease.confirmedNanos(now) == 0)) {
+      return true;
+    }
+    for (int node : voters.nodes()) {
+      if (lease.lacksConfirmation(node)
+          && !(awaitsOpening && out.deliveries().isUnopenedAt(node))) {
+        return areSettled || !lease.isRenewed();
+      }
+    }
+    return false;
   }
 
   /** Repeats the requests that are neither answered nor still queued. */

@@ -313,16 +313,16 @@ final class MessageDispatcher implements Message.Handler {
       acceptor.confirm(from, asked); // A member reads: Rule R6.
     } else if (isOwnedBy(from, asked.ballot(), now) && !acceptor.confirm(from, asked)) {
       rejectIfBelowPromise(from, asked.ballot());
-      askForAcceptIfWitness(from, asked.ballot());
+      askForAccept(from, asked.ballot());
     }
   }
 
   /**
-   * A member that has missed an election contends, and so gets an Accept (Rule A7). A witness sends
-   * the leader a canvass for that purpose alone. Rule W2.
+   * A member that has missed an election sends the leader a canvass, only to get an Accept that
+   * raises its promise. Rules A7, W2.
    */
-  private void askForAcceptIfWitness(int leader, Ballot ballot) {
-    if (learner.isWitness(self) && !acceptor.isSuspended() && ballot.above(acceptor.promised())) {
+  private void askForAccept(int leader, Ballot ballot) {
+    if (!acceptor.isSuspended() && ballot.above(acceptor.promised())) {
       out.send(leader, new Message.Canvass(electionTimer.next(), instances.chosenUpTo() + 1));
     }
   }

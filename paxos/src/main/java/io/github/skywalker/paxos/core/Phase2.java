@@ -335,6 +335,14 @@ final class Phase2 {
     wakeUpAt = due == Grants.NEVER ? due : Math.max(due, now + GroupTime.MIN_PAUSE_NANOS);
   }
 
+  /** Whether a clock that has become known can bring a value forward. Rules T1, T3. */
+  boolean needsClocks(long now) {
+    long due = time.wakeUpDeadline(voters, now);
+    return entryQueues.hasMore()
+        || (due != Grants.NEVER
+            && (wakeUpAt == Grants.NEVER || wakeUpAt - due > 2 * GroupTime.MIN_PAUSE_NANOS));
+  }
+
   long deadline() {
     return Math.min(Math.min(retry.at(), wakeUpAt), Math.min(delayedUntil, pace.deadline()));
   }

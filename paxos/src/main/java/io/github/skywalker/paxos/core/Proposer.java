@@ -143,6 +143,9 @@ final class Proposer {
       electionTimer.leave();
       return;
     }
+    if (hasWork) {
+      electionTimer.hurry();
+    }
     if (electionTimer.hasTurn()) {
       contend(now);
     }
@@ -152,6 +155,20 @@ final class Proposer {
       }
       electionTimer.ensureSet(now);
     }
+  }
+
+  /** See {@link Replica#needsGrants}. No request of this node waits. */
+  boolean needsGrants(boolean areSettled, long now) {
+    Phase2 present = phase2;
+    if (present != null) {
+      return present.needsClocks(now)
+          || (options.election() && leaseMonitor.needsGrants(voters, areSettled, now));
+    }
+    boolean mayContend =
+        mayLead()
+            && (options.election() || electionTimer.isDemanded(now))
+            && acceptor.protectedFor(self, now) == 0;
+    return phase == Phase.IDLE && mayContend != electionTimer.isWaiting();
   }
 
   /** Whether this node may contend: it is a full member, and votes. Rules M6, W2. */

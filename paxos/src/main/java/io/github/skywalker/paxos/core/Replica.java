@@ -375,6 +375,18 @@ public final class Replica {
     return isNoEvent;
   }
 
+  /**
+   * Whether the present grants call for a step with {@link Event.GrantsChanged}. Rule Q6.
+   *
+   * @param areSettled whether the stamps of the grants have stopped changing
+   */
+  public boolean needsGrants(boolean areSettled, long nowNanos) {
+    return haltReason == null
+        && (disagreement.isOpen()
+            || requests.isWaiting()
+            || proposer.needsGrants(areSettled, nowNanos));
+  }
+
   /** Whether the replica runs, and waits for no value, lease or answer to a disagreement. */
   public boolean isSteady() {
     return haltReason == null

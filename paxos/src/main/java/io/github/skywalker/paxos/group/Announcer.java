@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Sends the announcements of chosen values that the groups of one loop have held back. They share
@@ -24,13 +25,19 @@ public final class Announcer {
   /** The longest delay of an announcement. */
   static final long MAX_HOLD_NANOS = 5_000_000;
 
+  /** A group that holds an announcement back. */
+  interface Holder {
+    /** Passes on the held announcement for each of its receivers, if there still is one. */
+    void release(ObjIntConsumer<Announcement> out);
+  }
+
   private final Network network;
   private final RunLoop loop;
   private final Clock clock;
   private final BooleanSupplier mayCombine;
 
   /** The groups that have held an announcement since the timer was set; empty without a timer. */
-  private List<GroupSender> senders = new ArrayList<>();
+  private List<Holder> senders = new ArrayList<>();
 
   /**
    * Creates the announcer of a loop.
@@ -44,8 +51,8 @@ public final class Announcer {
     this.mayCombine = mayCombine;
   }
 
-  /** Calls {@link GroupSender#release} soon. */
-  void add(GroupSender sender) {
+  /** Calls {@link Holder#release} soon. */
+  void add(Holder sender) {
     if (senders.isEmpty()) {
       loop.at(clock.nanos() + MAX_HOLD_NANOS, this::sendAll);
     }
@@ -53,10 +60,10 @@ public final class Announcer {
   }
 
   private void sendAll() {
-    List<GroupSender> due = senders;
+    List<Holder> due = senders;
     senders = new ArrayList<>();
     Map<Integer, List<Announcement>> byPeer = new TreeMap<>();
-    for (GroupSender sender : due) {
+    for (Holder sender : due) {
       sender.release(
           (announcement, peer) ->
               byPeer.computeIfAbsent(peer, none -> new ArrayList<>()).add(announcement));

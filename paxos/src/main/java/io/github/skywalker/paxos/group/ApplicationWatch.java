@@ -108,7 +108,7 @@ final class ApplicationWatch {
 
   /** Only the master delivers messages and proposes wake-ups. Rule N9. */
   private void leaveToWorkingMember() {
-    int successor = parts.copies().workingMember();
+    int successor = new GroupCopies(parts).workingMember();
     if (successor == 0) {
       return;
     }

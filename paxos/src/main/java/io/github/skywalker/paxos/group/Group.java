@@ -300,7 +300,7 @@ public final class Group {
   }
 
   public GroupCopies copies() {
-    return parts.copies();
+    return new GroupCopies(parts);
   }
 
   /** The members, by their roles. */

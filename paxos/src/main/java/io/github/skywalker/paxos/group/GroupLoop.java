@@ -293,7 +293,6 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    * Tells the replica that grants have changed. Calls are merged into one event until the replica
    * has received it. Thread: any.
    */
-  @Override
   public void grantsChanged() {
     if (grantsChanged.compareAndSet(false, true)) {
       loop.execute(
@@ -302,6 +301,17 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
             step(new Event.GrantsChanged());
           });
     }
+  }
+
+  /** Steps the replica only if the grants give it work by the time that the group loop looks. */
+  @Override
+  public void checkGrants(boolean areSettled) {
+    loop.execute(
+        () -> {
+          if (early == null && replica.needsGrants(areSettled, clock.nanos())) {
+            step(new Event.GrantsChanged());
+          }
+        });
   }
 
   /** Takes the report of a peer that tells only its progress. That needs no step as a rule. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: group loop.
  */
-final class GroupSender {
+final class GroupSender implements Announcer.Holder {
 
   private final int group;
   private final Network network;
@@ -115,8 +115,8 @@ final class GroupSender {
     return true;
   }
 
-  /** Passes on the held announcement for each of its receivers, if there still is one. */
-  void release(ObjIntConsumer<Announcement> out) {
+  @Override
+  public void release(ObjIntConsumer<Announcement> out) {
     isListed = false;
     if (isHeld) {
       isHeld = false;

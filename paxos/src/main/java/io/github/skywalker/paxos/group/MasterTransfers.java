@@ -20,7 +20,7 @@ record MasterTransfers(ReplicaParts parts, Consumer<Event> core) {
   /** Hands the mastership over to a node, or to any suitable member if its id is 0. */
   void begin(int successor, ProposeCallback callback) {
     GroupContext context = parts.context();
-    GroupCopies copies = parts.copies();
+    GroupCopies copies = new GroupCopies(parts);
     List<Integer> hung =
         parts.roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
     if (hung.contains(successor) && parts.view().leads()) { // Rule N9.

@@ -14,18 +14,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Passes an event of a peer to the replicas that know this peer: as a member, as the owner of a
  * ballot, or from a message. It also passes on the reports in the peer's heartbeats. It steps the
- * replicas in slices, so that requests run in between.
+ * replicas in slices. A slice begins only after the group loops have done the one before, so that
+ * requests run in between on a slow node too.
  *
  * <p>Thread: any.
  */
 public final class PeerEvents {
 
   /** The most replicas that one slice visits. */
-  static final int SLICE = 128;
+  static final int SLICE = 64;
 
   static final long PAUSE_NANOS = 1_000_000;
 
@@ -39,7 +42,8 @@ public final class PeerEvents {
   interface Subscriber {
     GroupView view();
 
-    void grantsChanged();
+    /** See {@link io.github.skywalker.paxos.core.Replica#needsGrants}. */
+    void checkGrants(boolean areSettled);
 
     void post(Event event);
   }
@@ -48,6 +52,7 @@ public final class PeerEvents {
     CONNECTED,
     GIVEN,
     HELD,
+    SETTLED,
     GONE
   }
 
@@ -56,6 +61,7 @@ public final class PeerEvents {
   private record Report(int group, int peer) {}
 
   private final RunLoop loop;
+  private final List<? extends Executor> groupLoops;
   private final Clock clock;
 
   /* Guarded by this. */
@@ -72,7 +78,8 @@ public final class PeerEvents {
 
   private boolean isPaused;
 
-  public PeerEvents(RunLoop loop, Clock clock) {
+  public PeerEvents(RunLoop loop, List<? extends Executor> groupLoops, Clock clock) {
+    this.groupLoops = groupLoops;
     this.loop = loop;
     this.clock = clock;
   }
@@ -99,6 +106,11 @@ public final class PeerEvents {
   /** A grant of a peer to this node has begun or ended. Only leaders and candidates use it. */
   public void heldGrantChanged(int peer) {
     add(new Cause(Kind.HELD, peer));
+  }
+
+  /** The stamp of a peer's grants has not changed for some time. */
+  public void stampSettled(int peer) {
+    add(new Cause(Kind.SETTLED, peer));
   }
 
   /** The connection to a peer has stayed closed for long enough to fail over. Rule F1. */
@@ -132,7 +144,7 @@ public final class PeerEvents {
       addition.run();
       slice = isPaused ? List.of() : nextSlice();
     }
-    slice.forEach(Runnable::run);
+    run(slice);
   }
 
   private void resume() {
@@ -140,7 +152,29 @@ public final class PeerEvents {
     synchronized (this) {
       slice = nextSlice();
     }
-    slice.forEach(Runnable::run);
+    run(slice);
+  }
+
+  private void run(List<Runnable> slice) {
+    try {
+      slice.forEach(Runnable::run);
+    } finally {
+      if (slice.size() == SLICE) {
+        resumeAfterLoops();
+      }
+    }
+  }
+
+  private void resumeAfterLoops() {
+    AtomicInteger busy = new AtomicInteger(groupLoops.size());
+    for (Executor each : groupLoops) {
+      each.execute(
+          () -> {
+            if (busy.decrementAndGet() == 0) {
+              loop.execute(() -> loop.at(clock.nanos() + PAUSE_NANOS, this::resume));
+            }
+          });
+    }
   }
 
   private List<Runnable> nextSlice() {
@@ -160,9 +194,7 @@ public final class PeerEvents {
       steps.remove();
     }
     isPaused = slice.size() == SLICE;
-    if (isPaused) {
-      loop.at(clock.nanos() + PAUSE_NANOS, this::resume);
-    } else {
+    if (!isPaused) {
       rest = Collections.emptyIterator(); // Frees the replicas that are closed later.
     }
     return slice;
@@ -182,10 +214,9 @@ public final class PeerEvents {
     if (cause.kind == Kind.CONNECTED) {
       replica.post(new Event.Connected(cause.peer));
     } else if (cause.kind == Kind.GIVEN
-        || (cause.kind == Kind.HELD
-            ? replica.view().leadsOrContends()
-            : replica.view().promised().node() == cause.peer)) {
-      replica.grantsChanged();
+        || replica.view().leadsOrContends()
+        || (cause.kind == Kind.GONE && replica.view().promised().node() == cause.peer)) {
+      replica.checkGrants(cause.kind == Kind.SETTLED);
     }
   }
 }

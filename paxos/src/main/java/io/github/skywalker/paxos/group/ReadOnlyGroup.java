@@ -83,7 +83,7 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   /** See {@link GroupCopies#own}. */
   public Copy copy() {
-    return parts.copies().own();
+    return new GroupCopies(parts).own();
   }
 
   /** The members, by their roles. */

@@ -51,10 +51,6 @@ record ReplicaParts(
     return checkpointing == null ? null : checkpointing.checkpoints();
   }
 
-  GroupCopies copies() {
-    return new GroupCopies(this);
-  }
-
   CatchUpServer.Source source() {
     return new CatchUpServer.Source(
         id(), status, life, applier, checkpointing, services.peers().grants());

@@ -62,7 +62,6 @@ public final class ManagedNode {
    * Creates the stage, which does nothing before {@link #start}.
    *
    * @param balancer receives the facts from the catalog that concern masters
-   * @param isOlder whether a connected node runs a version that does not know format 4
    */
   public ManagedNode(
       NodeResources resources,

@@ -258,7 +258,6 @@ public final class GroupRegistry {
   private void start(Group group) {
     group.groupLoop().start();
     group.announce();
-    group.groupLoop().grantsChanged(); // Earlier changes were not reported to the group.
     if (group.newMachines().isAnyNew()) {
       long now = resources.clock().nanos();
       resources

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,9 @@ final class HeartbeatLoop {
 
   /** The groups with news since the last heartbeat, which are not watched yet. */
   private final List<Group> fresh = new ArrayList<>();
+
+  /** The timers of the peers whose grants have just changed. */
+  private final Map<Integer, RunLoop.Timer> settling = new TreeMap<>();
 
   /** Fires when the next grant ends; null if no grant runs. */
   private RunLoop.@Nullable Timer lapse;
@@ -337,6 +341,7 @@ final class HeartbeatLoop {
         () -> {
           heartbeats.connected(node, clock.nanos());
           peerGroups.connected(node);
+          heldGrantChanged(node); // No confirmations were asked for meanwhile.
           askForGrant(node, FIRST_PAUSE_NANOS);
         });
   }
@@ -403,10 +408,25 @@ final class HeartbeatLoop {
             cost,
             () -> {
               if (heartbeats.granted(from, grant, clock.nanos())) {
-                events.heldGrantChanged(from);
+                heldGrantChanged(from);
               }
               setLapseTimer();
             });
+  }
+
+  /** Wakes the leaders now, and again when the grants of the peer have settled. Rule Q6. */
+  private void heldGrantChanged(int peer) {
+    events.heldGrantChanged(peer);
+    long settledAt = clock.nanos() + heartbeats.leaseNanos() / 2;
+    RunLoop.Timer earlier = settling.put(peer, loop.at(settledAt, () -> settled(peer)));
+    if (earlier != null) {
+      earlier.cancel();
+    }
+  }
+
+  private void settled(int peer) {
+    settling.remove(peer);
+    events.stampSettled(peer);
   }
 
   private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat, Heartbeat encoded) {

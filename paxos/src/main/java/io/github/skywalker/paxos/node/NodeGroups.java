@@ -156,7 +156,8 @@ public final class NodeGroups {
             peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
         new HeardCopies(peers.hosted, peers.grants, resources.clock()),
         witnessLog,
-        new PeerEvents(resources.loops().ofHeartbeats(), resources.clock()),
+        new PeerEvents(
+            resources.loops().ofHeartbeats(), resources.loops().ofGroups(), resources.clock()),
         IntStream.range(0, resources.options().groupLoops()).mapToObj(this::announcer).toList());
   }
 

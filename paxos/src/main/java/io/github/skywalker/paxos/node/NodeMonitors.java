@@ -86,6 +86,9 @@ public final class NodeMonitors {
 
   private final WorkList withWarnings;
 
+  /** The last result of {@link HealthCheck#isCatchingUp}. */
+  private volatile boolean isCatchingUp = true;
+
   NodeMonitors(
       NodeServices services,
       NodePeers peers,
@@ -166,6 +169,7 @@ public final class NodeMonitors {
             time.warnings(),
             certificate.warnings(),
             groupWarnings(),
+            SizeCheck.warnings(groups.size()),
             diskWarnings(),
             logWarnings(),
             backlogWarnings())
@@ -240,7 +244,7 @@ public final class NodeMonitors {
 
   /** Called after each heartbeat. Thread: heartbeat loop. */
   void check() {
-    links.check();
+    links.check(isCatchingUp);
     time.check();
     certificate.check();
     if (isExamining.compareAndSet(false, true)) {
@@ -255,9 +259,11 @@ public final class NodeMonitors {
       return;
     }
     long began = clock.nanos();
+    isCatchingUp = health.isCatchingUp();
     service.check();
     start.check();
     warningLog.check();
+    size.checkReplicas(groups.size());
     time.checkGroups();
     if (isSizeKnown.getAsBoolean()) {
       size.check(this::countMembers);

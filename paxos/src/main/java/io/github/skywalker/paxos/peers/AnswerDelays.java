@@ -28,6 +28,7 @@ final class AnswerDelays {
     final long[] roundTrips = new long[SAMPLES];
     long count;
     long lastSent;
+    long lastSampled;
     long lastAnswered;
     long shortest = Long.MAX_VALUE;
 
@@ -59,11 +60,15 @@ final class AnswerDelays {
   /** A peer has answered a heartbeat. */
   void answered(int node, long sent, long now) {
     Peer peer = peers.computeIfAbsent(node, id -> new Peer());
+    // The answers after a pause of either node arrive together, and count as one.
+    long moment = leaseNanos / SPACING_PARTS / 4;
+    boolean isInBurst = now - peer.lastSampled < moment && now - sent - moment > peer.shortest;
     peer.lastAnswered = now;
     peer.shortest = Math.min(peer.shortest, now - sent);
-    if (peer.count == 0 || sent - peer.lastSent >= leaseNanos / SPACING_PARTS) {
+    if (peer.count == 0 || (sent - peer.lastSent >= leaseNanos / SPACING_PARTS && !isInBurst)) {
       peer.roundTrips[(int) (peer.count++ % SAMPLES)] = now - sent;
       peer.lastSent = sent;
+      peer.lastSampled = now;
     }
   }
 

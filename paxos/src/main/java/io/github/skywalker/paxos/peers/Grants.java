@@ -32,6 +32,8 @@ public final class Grants {
   /** Stands for a time that never comes. Check for it before subtracting times. */
   public static final long NEVER = Long.MAX_VALUE;
 
+  private static final int MAX_SHARED_BOOTS = 1_024;
+
   /** A grant, given or held. */
   private static class Timed {
     long until;
@@ -59,8 +61,8 @@ public final class Grants {
     }
   }
 
-  /** A grant that is given to one boot of a peer, or held with a stamp. */
-  private record Running(int peer, int boot, GrantStamp stamp, boolean counts) {}
+  /** A grant that is given to one boot of a peer, or held from one. */
+  private record Running(int peer, int boot, boolean isHeld, boolean counts) {}
 
   private final int self;
   private final int boot;
@@ -88,6 +90,8 @@ public final class Grants {
   private final Set<Integer> excluded = new HashSet<>();
 
   private final Set<Integer> witnesses = new HashSet<>();
+
+  private final Map<Map<Integer, Integer>, Map<Integer, Integer>> sharedBoots = new HashMap<>();
 
   /**
    * Starts without grants.
@@ -377,6 +381,14 @@ public final class Grants {
     return to == null ? 0 : to.boot;
   }
 
+  /** Returns one object for equal maps of boot counts, which many groups have in common. */
+  public synchronized Map<Integer, Integer> share(Map<Integer, Integer> boots) {
+    if (sharedBoots.size() >= MAX_SHARED_BOOTS) {
+      sharedBoots.clear();
+    }
+    return sharedBoots.computeIfAbsent(boots, same -> same);
+  }
+
   /** Whether a peer with this boot count was heard from within the lease. */
   public synchronized boolean hears(int peer, int peerBoot, long now) {
     if (peer == self) {
@@ -386,19 +398,22 @@ public final class Grants {
     return to != null && to.boot == peerBoot && left(to.until, now) > 0;
   }
 
-  /** Returns a value that changes when any grant begins or ends, or a witness becomes known. */
+  /**
+   * Returns a value that changes when the grants of a peer begin or end, or a witness becomes
+   * known. A new stamp alone does not change it.
+   */
   public synchronized Object running(long now) {
     noticeSuspension(now);
-    List<Running> all = new ArrayList<>();
+    Set<Running> all = new HashSet<>();
     for (Map.Entry<Integer, Given> each : given.entrySet()) {
       int peer = each.getKey();
-      all.add(
-          new Running(peer, hears(peer, now) ? each.getValue().boot : 0, GrantStamp.NONE, false));
+      all.add(new Running(peer, hears(peer, now) ? each.getValue().boot : 0, false, false));
     }
     for (Map.Entry<Integer, List<Held>> each : held.entrySet()) {
       for (Held grant : each.getValue()) {
         if (left(grant.until, now) > 0) {
-          all.add(new Running(each.getKey(), 0, grant.stamp, grant.sentNanos - awake > 0));
+          all.add(
+              new Running(each.getKey(), grant.stamp.boot(), true, grant.sentNanos - awake > 0));
         }
       }
     }

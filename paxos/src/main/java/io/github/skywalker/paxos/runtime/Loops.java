@@ -192,6 +192,11 @@ public final class Loops implements AutoCloseable {
     return Math.floorMod(group, groups.size());
   }
 
+  /** Returns all loops that step groups. */
+  public List<RunLoop> ofGroups() {
+    return List.copyOf(groups);
+  }
+
   /** Returns the loop that steps a group. */
   public RunLoop ofGroup(int group) {
     return groups.get(indexOfGroup(group));

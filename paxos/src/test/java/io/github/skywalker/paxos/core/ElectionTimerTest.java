@@ -82,6 +82,17 @@ class ElectionTimerTest {
   }
 
   @Test
+  void aGroupWithARequestGetsItsTurnFirst() {
+    List.of(first, second, third, fourth).forEach(ElectionTimer::begin);
+
+    fourth.hurry();
+    first.leave();
+    second.leave();
+
+    assertEquals(List.of(fourth, third), woken);
+  }
+
+  @Test
   void groupsGetTheirTurnInTheOrderOfTheirRequests() {
     assertTrue(first.begin());
     assertTrue(second.begin());

@@ -7,6 +7,7 @@ import com.google.common.collect.TreeMultiset;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ final class PeerEventsTest {
     }
 
     @Override
-    public void grantsChanged() {
+    public void checkGrants(boolean areSettled) {
       wakeUps++;
       wokenAt.add(VirtualBed.current().clock().nanos());
     }
@@ -38,13 +39,13 @@ final class PeerEventsTest {
     @Override
     public void post(Event event) {
       assertEquals(new Event.Connected(2), event);
-      grantsChanged();
+      checkGrants(false);
     }
   }
 
   private static PeerEvents events() {
-    return new PeerEvents(
-        VirtualBed.current().clock().loop("events"), VirtualBed.current().clock());
+    RunLoop loop = VirtualBed.current().clock().loop("events");
+    return new PeerEvents(loop, List.of(loop), VirtualBed.current().clock());
   }
 
   private Sleeper subscribe(PeerEvents events, int... peers) {
@@ -93,7 +94,7 @@ final class PeerEventsTest {
     heard.forEach(
         (group, beats) ->
             assertEquals(group < PeerEvents.SLICE ? List.of(1, 2) : List.of(2), beats));
-    assertEquals(9, Set.copyOf(wokenAt).size());
+    assertEquals(1_000 / PeerEvents.SLICE + 2, Set.copyOf(wokenAt).size());
   }
 
   @Test

@@ -35,6 +35,15 @@ class AnswerDelaysTest {
   }
 
   @Test
+  void oneLongPauseMakesNoPeerSlow() {
+    beat(10, 1, 1);
+    for (long left = 20_000; left > 0; left -= 400) {
+      beat(1, left, 1);
+      assertEquals(Map.of(), delays.slowPeers());
+    }
+  }
+
+  @Test
   void aDistantPeerIsNotSlow() {
     beat(20, 300, 1);
     assertEquals(Map.of(), delays.slowPeers());

@@ -94,10 +94,15 @@ public final class FeedDirectory {
     }
   }
 
+  /** Returns whether a checkpoint has a state of the feed. */
+  public static boolean hasState(Disk disk, Path checkpoint) throws IOException {
+    return disk.exists(checkpoint.resolve(STATE));
+  }
+
   /** Reads the state in a checkpoint. The reader gets no bytes if there is none. */
   public static <T> T readState(Disk disk, Path checkpoint, StateReader<T> reader)
       throws IOException {
-    if (!disk.exists(checkpoint.resolve(STATE))) {
+    if (!hasState(disk, checkpoint)) {
       return reader.read(InputStream.nullInputStream());
     }
     try (Disk.DiskFile file = disk.open(checkpoint.resolve(STATE))) {

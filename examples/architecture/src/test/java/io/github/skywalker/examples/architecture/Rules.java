@@ -315,6 +315,8 @@ final class Rules {
           outermost.equals(ROOT + "util.Invariant")
               || outermost.equals(ROOT + "util.NotInlined")
               || ((outermost.startsWith(ROOT + "util.Byte")
+                      || outermost.equals(ROOT + "util.IntMap")
+                      || outermost.equals(ROOT + "util.SmallLists")
                       || outermost.equals(ROOT + "util.ExceptionText"))
                   && usesOnlyPureTypes(type, asked));
       case "machine" -> usesOnlyPureTypes(type, asked);

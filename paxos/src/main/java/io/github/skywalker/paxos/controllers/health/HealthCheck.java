@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -216,6 +217,16 @@ public final class HealthCheck {
     }
     unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
     return broken;
+  }
+
+  /** Whether this node still opens its groups after its start, or learns what it has missed. */
+  public boolean isCatchingUp() {
+    long now = clock.nanos();
+    IntFunction<Optional<ReadOnlyGroup>> lagging =
+        id ->
+            Optional.ofNullable(groups.get(id))
+                .filter(group -> !group.life().isStopped() && lags(group, group.view(), now));
+    return !hasBeenFit && (ofNode() != null || suspects.findFirst(lagging).isPresent());
   }
 
   /** Returns the number of groups that refuse all requests on this node. */

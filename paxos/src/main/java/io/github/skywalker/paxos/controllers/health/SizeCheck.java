@@ -1,15 +1,44 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import io.github.skywalker.api.Health;
 import io.github.skywalker.util.LabelingLogger;
+import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Warns once after a start if the cluster has two nodes. Thread: one loop. */
+/** Warns of a cluster that is too small, and of a node that is too large. Thread: one loop. */
 public final class SizeCheck {
   private static final LabelingLogger log = new LabelingLogger(SizeCheck.class);
 
-  private boolean isDone;
+  /** The most groups with which a node is known to recover quickly, without the catalog. */
+  static final int RECOVERING_GROUPS = 10_000;
 
-  /** Counts the nodes, only at the first call. */
+  private boolean isDone;
+  private boolean wasTooLarge;
+
+  /** Returns the warning for a node with a number of replicas, if there is one. Thread: any. */
+  public static List<Health.Problem> warnings(int replicas) {
+    return replicas <= RECOVERING_GROUPS + 1
+        ? List.of()
+        : List.of(
+            Health.Problem.ofNode(
+                "this node has more than "
+                    + RECOVERING_GROUPS
+                    + " replicas. After a restart or a long pause of a node, groups may be"
+                    + " unavailable for minutes. Add nodes, or let tenants share groups as"
+                    + " shards"));
+  }
+
+  /** Logs the warning when the node has become too large. */
+  public void checkReplicas(int replicas) {
+    List<Health.Problem> present = warnings(replicas);
+    if (!wasTooLarge) {
+      present.forEach(
+          warning -> log.warn("The limit of a node is exceeded: {}.", warning.reason()));
+    }
+    wasTooLarge = !present.isEmpty();
+  }
+
+  /** Counts the nodes, only at the first call, and warns if there are two. */
   public void check(LongSupplier nodes) {
     if (!isDone && nodes.getAsLong() == 2) {
       log.warn(

@@ -83,8 +83,12 @@ public final class LinkWatch {
     return distances;
   }
 
-  /** Examines the reports. Called after each heartbeat. */
-  public void check() {
+  /**
+   * Examines the reports. Called after each heartbeat.
+   *
+   * @param isCatchingUp whether this node has not caught up since its start
+   */
+  public void check(boolean isCatchingUp) {
     long now = clock.nanos();
     Map<Integer, LinkReport> reports = heartbeats.reports(now);
     Set<Integer> reached = heartbeats.reached(now);
@@ -102,7 +106,7 @@ public final class LinkWatch {
             new TreeSet<>(cutUntil.keySet()),
             heartbeats.slowPeers(),
             isHeld(now),
-            heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
+            isCatchingUp || heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
             roundTrips.report(reached, now));
     heartbeats.setLinks(own);
     reports.put(self, own);

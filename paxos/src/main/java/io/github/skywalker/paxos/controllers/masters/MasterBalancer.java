@@ -54,7 +54,7 @@ public final class MasterBalancer {
   /** The most groups that move at once. */
   private static final int MAX_MOVING = 128;
 
-  /** The most groups that leave a node with a cut link, or a slow one, at once. */
+  /** The most groups that leave a node with a cut link at once. */
   private static final int MAX_LEAVING = 1024;
 
   /**
@@ -376,7 +376,8 @@ public final class MasterBalancer {
             links,
             this::canLead,
             view -> links.handicap(self, links.isSelfSlow(), view));
-    int begun = begin(plan, MAX_LEAVING, now);
+    // Hand-overs add to the load that may have made the node slow.
+    int begun = begin(plan, links.avoided().isEmpty() ? MAX_MOVING : MAX_LEAVING, now);
     if (begun > 0) {
       log.info(
           "Node {} hands over {} groups, because {}.",

@@ -6,29 +6,33 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
-import io.github.skywalker.api.Layout;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON of the client port. */
 public final class Json {
   /** Also writes and reads the optional parts and the times of a layout. */
   public static final Gson GSON =
       new GsonBuilder()
-          .registerTypeAdapter(
-              new TypeToken<Optional<Layout.Move>>() {}.getType(),
-              new OptionalAdapter<>(Layout.Move.class))
-          .registerTypeAdapter(
-              new TypeToken<Optional<Layout.Volume>>() {}.getType(),
-              new OptionalAdapter<>(Layout.Volume.class))
-          .registerTypeAdapter(
-              new TypeToken<Optional<String>>() {}.getType(), new OptionalAdapter<>(String.class))
+          .registerTypeAdapterFactory(Json::ofOptional)
           .registerTypeAdapter(Duration.class, new DurationAdapter())
           .serializeNulls()
           .create();
 
   private Json() {}
+
+  @SuppressWarnings("unchecked") // T is the type Optional.
+  private static <T> @Nullable TypeAdapter<T> ofOptional(Gson gson, TypeToken<T> type) {
+    if (type.getRawType() != Optional.class) {
+      return null;
+    }
+    Type value = ((ParameterizedType) type.getType()).getActualTypeArguments()[0];
+    return (TypeAdapter<T>) new OptionalAdapter<>(gson.getAdapter(TypeToken.get(value)));
+  }
 
   /** Writes a duration in nanoseconds. */
   private static final class DurationAdapter extends TypeAdapter<Duration> {
@@ -47,8 +51,8 @@ public final class Json {
   private static final class OptionalAdapter<T> extends TypeAdapter<Optional<T>> {
     private final TypeAdapter<T> values;
 
-    OptionalAdapter(Class<T> type) {
-      this.values = new Gson().getAdapter(type);
+    OptionalAdapter(TypeAdapter<T> values) {
+      this.values = values;
     }
 
     @Override
@@ -62,7 +66,7 @@ public final class Json {
 
     @Override
     public Optional<T> read(JsonReader in) throws IOException {
-      return Optional.ofNullable(values.read(in));
+      return Optional.ofNullable(values.nullSafe().read(in));
     }
   }
 }
