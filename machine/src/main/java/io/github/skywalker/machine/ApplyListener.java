@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.util.Labels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,4 +63,9 @@ public interface ApplyListener {
    *     time of a group that has none
    */
   void wakeUpAt(long instance, long time);
+
+  /** Returns the labels for log lines. Thread: any. */
+  default Labels labels() {
+    return Labels.NONE;
+  }
 }

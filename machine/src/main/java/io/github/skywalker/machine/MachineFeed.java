@@ -8,11 +8,12 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects the machine of a group that has a feed, if there is one, with the {@link FeedState}.
@@ -46,7 +47,7 @@ public final class MachineFeed {
         }
       };
 
-  private static final LabelingLogger log = new LabelingLogger(MachineFeed.class);
+  private static final Logger log = LoggerFactory.getLogger(MachineFeed.class);
 
   final FeedState state;
   private final MachineCalls calls;

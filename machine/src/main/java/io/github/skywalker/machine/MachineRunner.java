@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
@@ -7,7 +9,6 @@ import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the present machines of a group: executes values and loads checkpoints in the order of the
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MachineRunner {
 
-  private static final LabelingLogger logger = new LabelingLogger(Applier.class);
+  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
 
   /**
    * A task that waits for an instance.
@@ -353,9 +356,9 @@ final class MachineRunner {
         MemoryAlarm.check(fault);
         logger.error(
             "Group {}: beforeDiscard of the machine {} has failed.",
-            group,
+            listener.labels().ofGroup(group),
             machine.getClass().getName(),
-            fault);
+            printable(fault));
       }
     }
   }
@@ -363,7 +366,7 @@ final class MachineRunner {
   private void logEndedCall(@Nullable Throwable fault) {
     logger.info(
         "Group {}: a call of a machine has failed before the deletion of its state: {}",
-        group,
+        listener.labels().ofGroup(group),
         fault == null ? "its result is wrong" : ExceptionText.quote(fault));
   }
 

@@ -3,7 +3,6 @@ package io.github.skywalker.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.storage.disk.PageFile;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
@@ -16,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The pages with the request ids and the sessions of all groups of a node. The recently used ones
@@ -36,7 +37,7 @@ final class RequestPages {
   /** After a failed write, the next one is tried when the heap has taken this much more. */
   private static final int RETRY_BYTES = 1 << 20;
 
-  private static final LabelingLogger log = new LabelingLogger(RequestPages.class);
+  private static final Logger log = LoggerFactory.getLogger(RequestPages.class);
 
   /** An array of up to {@link #PAGE_LONGS} numbers. */
   static class Page {

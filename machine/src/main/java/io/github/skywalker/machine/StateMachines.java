@@ -76,7 +76,7 @@ final class StateMachines {
     this.stopped = stopped;
     this.slots = machines.stream().map(Slot::new).toArray(Slot[]::new);
     for (Slot slot : slots) {
-      WakeUpCheck.report(group, slot.machine);
+      WakeUpCheck.report(slot.machine);
       boolean replays = slot.id == feed.machineId(); // Rule O2.
       slot.executedUpTo = replays ? 0 : slot.machine.executedUpTo();
     }

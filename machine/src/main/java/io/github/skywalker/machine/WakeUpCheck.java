@@ -1,10 +1,11 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports a machine that overrides {@link StateMachine#wakeUp} and is never woken. The node cannot
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * another state. Thread: any.
  */
 public final class WakeUpCheck {
-  private static final LabelingLogger log = new LabelingLogger(WakeUpCheck.class);
+  private static final Logger log = LoggerFactory.getLogger(WakeUpCheck.class);
 
   /** Whether a class was checked. A node can have thousands of machines of one class. */
   private static final ClassValue<AtomicBoolean> CHECKED =
@@ -26,12 +27,11 @@ public final class WakeUpCheck {
   private WakeUpCheck() {}
 
   /** Logs an error for the first machine of a class that lacks a method. */
-  public static void report(int group, StateMachine machine) {
+  public static void report(StateMachine machine) {
     String missing = CHECKED.get(machine.getClass()).getAndSet(true) ? null : missing(machine);
     if (missing != null) {
       log.error(
-          "Group {}: the machine {} overrides wakeUp, but is never woken. Also override {}.",
-          group,
+          "The machine {} overrides wakeUp, but is never woken. Also override {}.",
           machine.getClass().getName(),
           missing);
     }

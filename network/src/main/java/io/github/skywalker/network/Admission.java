@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.proto.StartRecord;
+import io.github.skywalker.util.Labels;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -118,5 +119,10 @@ public interface Admission {
    */
   default @Nullable Visitors visitors() {
     return null;
+  }
+
+  /** Returns the labels of the peers, for log lines. */
+  default Labels labels() {
+    return Labels.NONE;
   }
 }

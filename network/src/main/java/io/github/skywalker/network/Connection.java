@@ -1,11 +1,12 @@
 package io.github.skywalker.network;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
-import io.github.skywalker.util.LabelingLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +15,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One end of a connection, from its handshake to its end. Any failure or violation of the protocol
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
-  private static final LabelingLogger log = new LabelingLogger(Connection.class);
+  private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   static final String UNEXPECTED_FRAME = "it sent an unexpected frame";
   static final String STALE_BOOT = "its boot count is lower than that of an earlier connection";
@@ -276,7 +279,10 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     if (Tls.reason(cause) != null) {
       encryptionFailed(cause);
     } else if (!(cause instanceof java.io.IOException)) {
-      log.error("An unexpected error closes a connection. Peer: {}.", peerName(), cause);
+      log.error(
+          "An unexpected error closes a connection. Peer: {}.",
+          reporter.labels.in(peerName()),
+          printable(cause));
     }
     close();
   }

@@ -11,6 +11,7 @@ import io.github.skywalker.proto.Fragment;
 import io.github.skywalker.proto.LinkProbe;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Collection;
@@ -41,6 +42,7 @@ public final class FlowControl implements Network, Flow {
   private static final int MAX_WAITING_ECHOES = 1024;
 
   private final RunLoop loop;
+  private final Labels labels;
   private final Clock clock;
   private final NodeOptions options;
   private final int boot;
@@ -69,7 +71,8 @@ public final class FlowControl implements Network, Flow {
           throws IOException {
         Arrivals arrivals = new Arrivals(receiver);
         Network below = address.open(dataId, boot, admission, arrivals);
-        return arrivals.attach(new FlowControl(below, loop, clock, options, boot));
+        return arrivals.attach(
+            new FlowControl(below, loop, clock, options, boot, admission.labels()));
       }
 
       @Override
@@ -84,8 +87,10 @@ public final class FlowControl implements Network, Flow {
     };
   }
 
-  private FlowControl(Network network, RunLoop loop, Clock clock, NodeOptions options, int boot) {
+  private FlowControl(
+      Network network, RunLoop loop, Clock clock, NodeOptions options, int boot, Labels labels) {
     this.network = network;
+    this.labels = labels;
     this.loop = loop;
     this.clock = clock;
     this.options = options;
@@ -101,7 +106,7 @@ public final class FlowControl implements Network, Flow {
 
   private SilenceWatch watch(int node) {
     return watches.computeIfAbsent(
-        node, id -> new SilenceWatch(id, network, peer(id), loop, clock));
+        node, id -> new SilenceWatch(id, network, peer(id), loop, clock, labels));
   }
 
   /* Network. */

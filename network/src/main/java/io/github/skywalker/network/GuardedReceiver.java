@@ -1,9 +1,13 @@
 package io.github.skywalker.network;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes messages and events to a receiver, until the network is closed. It logs the exceptions
@@ -11,13 +15,15 @@ import io.github.skywalker.util.LabelingLogger;
  */
 final class GuardedReceiver implements Receiver {
 
-  private static final LabelingLogger log = new LabelingLogger(GuardedReceiver.class);
+  private static final Logger log = LoggerFactory.getLogger(GuardedReceiver.class);
 
   private final Receiver receiver;
+  private final Labels labels;
   private volatile boolean closed;
 
-  GuardedReceiver(Receiver receiver) {
+  GuardedReceiver(Receiver receiver, Labels labels) {
     this.receiver = receiver;
+    this.labels = labels;
   }
 
   /** Stops passing anything to the receiver. */
@@ -47,8 +53,11 @@ final class GuardedReceiver implements Receiver {
     }
   }
 
-  private static void lost(int node, RuntimeException fault) {
-    log.error("Handling a message from node {} failed. The message is lost.", node, fault);
+  private void lost(int node, RuntimeException fault) {
+    log.error(
+        "Handling a message from node {} failed. The message is lost.",
+        labels.ofNode(node),
+        printable(fault));
   }
 
   @Override
@@ -76,7 +85,7 @@ final class GuardedReceiver implements Receiver {
     try {
       call.run();
     } catch (RuntimeException fault) {
-      log.error("Handling a connection event failed. The network continues.", fault);
+      log.error("Handling a connection event failed. The network continues.", printable(fault));
     }
   }
 }

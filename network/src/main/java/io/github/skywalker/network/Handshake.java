@@ -1,23 +1,27 @@
 package io.github.skywalker.network;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates and checks the first message in each direction of a connection. */
 final class Handshake {
 
-  private static final LabelingLogger log = new LabelingLogger(Handshake.class);
+  private static final Logger log = LoggerFactory.getLogger(Handshake.class);
 
   static final int OLDEST_VERSION = 1;
   static final int NEWEST_VERSION = 1;
@@ -107,7 +111,7 @@ final class Handshake {
           "the connection is for node "
               + hello.getExpectedNode()
               + ", but this is node "
-              + self.nodeId();
+              + self.member();
     }
     return flaw;
   }
@@ -150,6 +154,10 @@ final class Handshake {
   /** Returns the handler of clients and visits; null if this node has none. */
   @Nullable Visitors visitors() {
     return admission.visitors();
+  }
+
+  Labels labels() {
+    return admission.labels();
   }
 
   /**
@@ -232,11 +240,11 @@ final class Handshake {
             });
   }
 
-  private static Verdict failed(Hello hello, Throwable fault) {
+  private Verdict failed(Hello hello, Throwable fault) {
     log.error(
         "The admission check for node {} failed, so its connection is refused.",
-        hello.getNodeId(),
-        fault);
+        labels().ofNode(hello.getNodeId()),
+        printable(fault));
     return Verdict.refused(RefusalKind.OTHER_REASON, "the admission check failed");
   }
 

@@ -125,6 +125,7 @@ public final class NettyAddress implements BoundAddress {
           "The address " + socket.localAddress() + " was already opened or closed");
     }
     Identity self = new Identity(options.self(), ByteString.copyFrom(dataId), boot);
+    reporter.labels = admission.labels();
     Handshake handshake = new Handshake(self, options.clusterName(), admission);
     NettyNetwork network =
         new NettyNetwork(

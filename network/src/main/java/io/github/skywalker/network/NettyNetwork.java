@@ -74,7 +74,7 @@ public final class NettyNetwork implements Network {
       Timeouts timeouts) {
     int self = options.self().nodeId();
     this.listening = listening;
-    this.receiver = new GuardedReceiver(receiver);
+    this.receiver = new GuardedReceiver(receiver, reporter.labels);
     this.reporter = reporter;
     this.tls = tls;
     this.transport = transport;

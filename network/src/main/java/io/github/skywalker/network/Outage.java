@@ -1,9 +1,10 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports that a peer cannot be reached. The first line follows after a few seconds, because nodes
@@ -19,7 +20,7 @@ final class Outage {
   private static final long GROWTH = 12;
   private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  private static final LabelingLogger log = new LabelingLogger(Outage.class);
+  private static final Logger log = LoggerFactory.getLogger(Outage.class);
 
   /** The reason of the last failure; null if the peer was reached since. */
   private volatile @Nullable String lastReason;

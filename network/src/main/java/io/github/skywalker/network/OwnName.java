@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.OptionNames;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -10,6 +9,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the host name from which a node takes its address. In a container, it may exist only
@@ -17,7 +18,7 @@ import java.time.Duration;
  */
 public final class OwnName {
 
-  private static final LabelingLogger log = new LabelingLogger(OwnName.class);
+  private static final Logger log = LoggerFactory.getLogger(OwnName.class);
 
   private static final long PAUSE_MILLIS = 250;
 

@@ -4,9 +4,10 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Another node: its addresses, the links to it, and the connections that it has opened. Thread:
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peer {
 
-  private static final LabelingLogger log = new LabelingLogger(Peer.class);
+  private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
   private final int nodeId;
   private final PeerAddresses addresses;
@@ -171,15 +172,15 @@ final class Peer {
       return;
     }
     if (at == null) {
-      outage.failed(addresses.first(), addresses.failures(), System.nanoTime());
+      outage.failed(addresses.first(), reporter.labels.in(addresses.failures()), System.nanoTime());
     } else if (addresses.isLogged(address) && !address.equals(at)) {
       log.warn(
           "The log contains the address {} for node {}, which does not work: {}. The node is"
               + " connected at {}. To store its present address in the log, run"
               + " \"skywalker update-addresses\", or call control().local().updateAddresses.",
           PeerAddresses.show(address),
-          nodeId,
-          reason,
+          reporter.labels.ofNode(nodeId),
+          reporter.labels.in(reason),
           PeerAddresses.show(at));
     }
   }

@@ -2,10 +2,12 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.proto.RefusalKind;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -14,7 +16,7 @@ import org.slf4j.event.Level;
  */
 final class Reporter {
 
-  private static final LabelingLogger log = new LabelingLogger(Reporter.class);
+  private static final Logger log = LoggerFactory.getLogger(Reporter.class);
 
   /**
    * The number of log lines that are remembered. It is limited because the lines contain text from
@@ -28,6 +30,9 @@ final class Reporter {
   private final NodeObserver observer;
   private final LongAdder droppedMessages = new LongAdder();
   private final LongAdder refusals = new LongAdder();
+
+  /** Set when the address is opened. It is bound, and reports on TLS, before that. */
+  volatile Labels labels = Labels.NONE;
 
   /** The lines that were logged, as keys. Guarded by itself. */
   private final Map<String, Boolean> logged =
@@ -98,11 +103,11 @@ final class Reporter {
       first = logged.put(line, true) == null;
     }
     if (first && level == Level.INFO) {
-      log.info("{}", line);
+      log.info("{}", labels.in(line));
     } else if (first) {
-      log.warn("{}", line);
+      log.warn("{}", labels.in(line));
     } else {
-      log.debug("{} (again)", line);
+      log.debug("{} (again)", labels.in(line));
     }
   }
 

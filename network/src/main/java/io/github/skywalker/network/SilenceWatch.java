@@ -5,9 +5,11 @@ import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.proto.BulkMark;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the connections with one peer that stay open but carry nothing. TCP does not notice that
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: network loop.
  */
 final class SilenceWatch {
-  private static final LabelingLogger log = new LabelingLogger(SilenceWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(SilenceWatch.class);
 
   /** The ticks after which a connection that was being opened has reached both ends. */
   private static final int OPENING_TICKS = 2;
@@ -31,6 +33,7 @@ final class SilenceWatch {
   private static final int MAX_PATIENCE = 64 * Silence.CLOSE_TICKS;
 
   private final int node;
+  private final Labels labels;
   private final Network network;
   private final PeerFlow flow;
   private final RunLoop loop;
@@ -63,8 +66,9 @@ final class SilenceWatch {
   /** Whether the log has a line about the present silence. */
   private boolean isLogged;
 
-  SilenceWatch(int node, Network network, PeerFlow flow, RunLoop loop, Clock clock) {
+  SilenceWatch(int node, Network network, PeerFlow flow, RunLoop loop, Clock clock, Labels labels) {
     this.node = node;
+    this.labels = labels;
     this.network = network;
     this.flow = flow;
     this.loop = loop;
@@ -156,7 +160,7 @@ final class SilenceWatch {
     } else if (unansweredTicks == 0 && ++bulkTicks >= Silence.CLOSE_TICKS) {
       log.info(
           "Replacing the bulk connection to node {}, because it has confirmed nothing for {} s.",
-          node,
+          labels.ofNode(node),
           bulkTicks);
       bulkTicks = 0;
       flow.restartWindow();
@@ -167,7 +171,7 @@ final class SilenceWatch {
   private void redialAll(String reason) {
     if (!isLogged) {
       isLogged = true;
-      log.info("Replacing the connections to node {}, because {}.", node, reason);
+      log.info("Replacing the connections to node {}, because {}.", labels.ofNode(node), reason);
     }
     outgoingChanged(false);
     network.redial(node, Lane.BULK);

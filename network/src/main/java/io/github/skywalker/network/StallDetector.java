@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.LabelingLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,6 +8,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes a connection on which a transfer has stalled: waiting frames are not sent because the
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StallDetector extends ChannelDuplexHandler {
 
-  private static final LabelingLogger log = new LabelingLogger(StallDetector.class);
+  private static final Logger log = LoggerFactory.getLogger(StallDetector.class);
 
   /** The number of checks without progress after which a transfer counts as stalled. */
   private static final int MAX_CHECKS = 5;

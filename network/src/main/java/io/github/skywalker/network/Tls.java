@@ -8,7 +8,6 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.api.TlsProvider;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -36,6 +35,8 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * TLS for the connections of one node. It presents the certificate of the node, and checks that the
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tls implements AutoCloseable {
 
-  private static final LabelingLogger log = new LabelingLogger(Tls.class);
+  private static final Logger log = LoggerFactory.getLogger(Tls.class);
 
   private static final int MAX_THREADS = 2;
   private static final int IDLE_SECONDS = 10;

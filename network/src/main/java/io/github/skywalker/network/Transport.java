@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.LabelingLogger;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
@@ -13,13 +12,15 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the sockets of a network: epoll sockets if the operating system supports them, otherwise
  * those of the JDK. All of them belong to one loop.
  */
 final class Transport {
-  private static final LabelingLogger log = new LabelingLogger(Transport.class);
+  private static final Logger log = LoggerFactory.getLogger(Transport.class);
   private static final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**

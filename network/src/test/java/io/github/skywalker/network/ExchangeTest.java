@@ -8,6 +8,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -192,7 +193,7 @@ class ExchangeTest {
     }
 
     Thrower thrower = new Thrower();
-    GuardedReceiver guarded = new GuardedReceiver(thrower);
+    GuardedReceiver guarded = new GuardedReceiver(thrower, Labels.NONE);
     try (LogLines lines = new LogLines(GuardedReceiver.class)) {
       for (int i = 1; i <= 3; i++) {
         guarded.received(2, 1, Messages.number(i));

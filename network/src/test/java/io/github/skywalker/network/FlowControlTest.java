@@ -188,7 +188,9 @@ class FlowControlTest {
               .observer(this)
               .build();
       try {
-        network = FlowControl.over(this, this, () -> now, options).open(new byte[1], 1, null, this);
+        network =
+            FlowControl.over(this, this, () -> now, options)
+                .open(new byte[1], 1, hello -> null, this);
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
       }

@@ -55,7 +55,6 @@ import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.Version;
@@ -76,6 +75,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node, which hosts the groups of one process. This class implements the {@link Node} interface:
@@ -87,7 +88,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PaxosNode implements Node {
 
-  private static final LabelingLogger log = new LabelingLogger(PaxosNode.class);
+  private static final Logger log = LoggerFactory.getLogger(PaxosNode.class);
 
   /** The time for which {@link #close()} waits for code of the application. */
   private static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -142,7 +143,9 @@ public final class PaxosNode implements Node {
     try {
       return start(options, new SystemWorld());
     } catch (IOException | RuntimeException | Error failed) {
-      options.groups().forEach(group -> MachineLife.discard(group.id(), group.machines()));
+      options
+          .groups()
+          .forEach(group -> MachineLife.discard(group.id(), group.machines(), Labels.NONE));
       throw failed;
     }
   }

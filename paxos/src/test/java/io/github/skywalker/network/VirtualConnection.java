@@ -140,18 +140,23 @@ final class VirtualConnection {
       flaw = there.handshake.flawOfExpectation(hello);
     }
     if (flaw != null) {
-      answer(hello, Verdict.refused(RefusalKind.OTHER_REASON, flaw));
+      // As at a socket, a caller has no id until its introduction has passed.
+      answer(
+          hello,
+          "a connection from " + hello.getHost(),
+          Verdict.refused(RefusalKind.OTHER_REASON, flaw));
     } else {
-      there.handshake.admit(hello, there::execute, verdict -> answer(hello, verdict));
+      there.handshake.admit(
+          hello, there::execute, verdict -> answer(hello, "node " + hello.getNodeId(), verdict));
     }
   }
 
-  private void answer(Hello hello, Verdict verdict) {
+  private void answer(Hello hello, String name, Verdict verdict) {
     if (hasCalledClosed) {
       return;
     }
     if (!verdict.isAdmitted()) {
-      there.reporter.refused("node " + hello.getNodeId(), verdict.kind(), verdict.reason());
+      there.reporter.refused(name, verdict.kind(), verdict.reason());
       back.carry(() -> answered(Handshake.refusal(verdict)));
       endByCalled();
       return;

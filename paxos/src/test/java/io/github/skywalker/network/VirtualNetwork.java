@@ -50,6 +50,7 @@ final class VirtualNetwork implements Network {
     this.handshake = handshake;
     this.receiver = receiver;
     this.reporter = new Reporter(options.observer());
+    reporter.labels = handshake.labels();
   }
 
   /** Runs a task on the network loop, unless the network is closed by then. */

@@ -81,7 +81,7 @@ final class ForgottenWakeUpTest {
   void aMissingUsesTimeIsReportedOnce() throws IOException {
     assertEquals(
         List.of(
-            "Group 0: the machine "
+            "The machine "
                 + WithoutUsesTime.class.getName()
                 + " overrides wakeUp, but is never woken. Also override usesTime, and return"
                 + " true."),

@@ -186,6 +186,29 @@ final class NamesInTextsTest {
   }
 
   @Test
+  void twoClustersInOneProcessLogTheirOwnNamesForOneNumber() throws IOException {
+    try (LogLines log = new LogLines("io.github.skywalker");
+        ManagedCluster first = new ManagedCluster(directory.resolve("first"), 1);
+        ManagedCluster second = new ManagedCluster(directory.resolve("second"), 1)) {
+      assertEquals(createFragile(first, "orders"), createFragile(second, "jobs"));
+
+      first.node(0).group("orders").propose(bytes("bad")).join();
+      second.node(0).group("jobs").propose(bytes("bad")).join();
+
+      assertTrue(log.count("Group \"orders\"", first.address(0), "told to fail") > 0);
+      assertTrue(log.count("Group \"jobs\"", second.address(0), "told to fail") > 0);
+      assertEquals(List.of(), log.all().stream().filter(BARE.asPredicate()).toList());
+    }
+  }
+
+  private static int createFragile(ManagedCluster cluster, String name) throws IOException {
+    cluster.managedOptions =
+        managed ->
+            managed.groupType("fragile", group -> group.machine(FailedCommandTest.fragile()));
+    return cluster.startFirst(1).catalog(0).createGroup(name, "fragile", 1).join();
+  }
+
+  @Test
   void rowsKeepTheirNumbersBesideTheLabels() throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
       int id = cluster.startFirst(1).catalog(0).createGroup("a", ManagedCluster.TYPE, 1).join();

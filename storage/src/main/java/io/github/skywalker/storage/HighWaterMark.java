@@ -3,12 +3,13 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code mark}, which stores the number of a batch that was synced. A log that ends before
@@ -33,7 +34,7 @@ final class HighWaterMark {
   /** The bytes before the groups of the last segment: two batch numbers, and the length. */
   private static final int LAST_SEGMENT_HEADER_BYTES = 8 + 8 + 4;
 
-  private static final LabelingLogger log = new LabelingLogger(HighWaterMark.class);
+  private static final Logger log = LoggerFactory.getLogger(HighWaterMark.class);
 
   /**
    * A batch that was synced.

@@ -5,7 +5,6 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
@@ -23,6 +22,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log on disk. All groups append their batches to the same segment files, which have their full
@@ -52,7 +53,7 @@ public final class Journal implements LogStore {
   /** The maximum number of batches that can be noted as lost at the end of the log. */
   private static final long MAX_LOST_BATCHES = 1L << 40;
 
-  private static final LabelingLogger log = new LabelingLogger(Journal.class);
+  private static final Logger log = LoggerFactory.getLogger(Journal.class);
 
   private final Disk disk;
   private final OwnershipCheck ownership;

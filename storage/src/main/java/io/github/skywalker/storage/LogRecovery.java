@@ -1,7 +1,6 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the log when it is opened. Distinguishes an incomplete last write from damage, and builds
@@ -36,7 +37,7 @@ final class LogRecovery {
    */
   private static final int PEEK_BYTES = 64 << 10;
 
-  private static final LabelingLogger log = new LabelingLogger(LogRecovery.class);
+  private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
   private final Path directory;
   private final List<SegmentFile> files;

@@ -1,9 +1,10 @@
 package io.github.skywalker.storage;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -14,6 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the log of all groups of a node. While one batch is written and synced, all further
@@ -47,7 +50,7 @@ public final class LogWriter implements AutoCloseable {
   /** The value of {@link #writingSince} while no batch is being written. */
   private static final long NOTHING = Long.MIN_VALUE;
 
-  private static final LabelingLogger log = new LabelingLogger(LogWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
   /** Receives the result of an append. Exactly one of the methods is called, once. */
   public interface Completion {
@@ -389,7 +392,7 @@ public final class LogWriter implements AutoCloseable {
     log.error(
         "The log accepts no more records, because of an error: {}",
         ExceptionText.rawMessage(why),
-        why);
+        printable(why));
     failure = why;
     writingSince = NOTHING;
     runCallback(() -> observer.failed(why));
@@ -492,7 +495,7 @@ public final class LogWriter implements AutoCloseable {
       callback.run();
     } catch (RuntimeException | Error e) {
       MemoryAlarm.check(e);
-      log.error("A callback of the log writer failed. The writer continues.", e);
+      log.error("A callback of the log writer failed. The writer continues.", printable(e));
     }
   }
 }

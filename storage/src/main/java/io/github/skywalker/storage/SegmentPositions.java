@@ -2,7 +2,6 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The positions of the values in sealed segments. The positions of the newest segments are in
@@ -39,7 +40,7 @@ final class SegmentPositions {
 
   private static final byte VERSION = 1;
 
-  private static final LabelingLogger log = new LabelingLogger(SegmentPositions.class);
+  private static final Logger log = LoggerFactory.getLogger(SegmentPositions.class);
 
   private final SegmentIndex index;
   private final long dataIdHash;

@@ -111,10 +111,8 @@ final class Labeling {
     boolean isKnown = false;
     int named = Math.min(last - first + 1, MAX_NAMES);
     for (int id = first; id < first + named; id++) {
-      String name = labels.group(id);
-      isKnown |= name != null;
-      names.append(id == first ? "" : ", ");
-      names.append(name == null ? id : name.isEmpty() ? Labels.CATALOG_NAME : '"' + name + '"');
+      isKnown |= labels.group(id) != null;
+      names.append(id == first ? "" : ", ").append(labels.ofGroup(id));
     }
     int others = last - first + 1 - named;
     return !isKnown ? null : others == 0 ? names.toString() : names + " and " + others + " more";

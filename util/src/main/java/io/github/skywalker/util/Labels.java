@@ -1,11 +1,13 @@
 package io.github.skywalker.util;
 
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of managed groups and the addresses of managed nodes. The library builds its texts with
- * numbers, which are the same on all replicas. It passes them through {@link #in} where they leave
- * it: in the logger, in errors, and in reports. Thread: any.
+ * The names of managed groups and the addresses of managed nodes. A node passes {@link #ofGroup}
+ * and {@link #ofNode} to its log lines. The core, the stored files and other nodes know only the
+ * numbers, so their sentences pass through {@link #in} where they leave the library. Thread: any.
  */
 public interface Labels {
 
@@ -27,11 +29,6 @@ public interface Labels {
         }
 
         @Override
-        public @Nullable String node(int id) {
-          return null;
-        }
-
-        @Override
         public String in(String text) {
           return text;
         }
@@ -41,7 +38,28 @@ public interface Labels {
   @Nullable String group(int id);
 
   /** Returns the address of a node; null if it is unknown. */
-  @Nullable String node(int id);
+  default @Nullable String node(int id) {
+    return null;
+  }
+
+  /**
+   * Returns a group for a sentence: its name in quotes, or its number if it is static or unknown.
+   */
+  default String ofGroup(int id) {
+    String name = id < CATALOG ? null : group(id);
+    return name == null ? Integer.toString(id) : name.isEmpty() ? CATALOG_NAME : '"' + name + '"';
+  }
+
+  /** Returns a node for a sentence: its address, or its number if it is static or unknown. */
+  default String ofNode(int id) {
+    String address = id < LEAST_RANDOM_NODE ? null : node(id);
+    return address == null ? Integer.toString(id) : address;
+  }
+
+  /** Applies {@link #ofNode} to each id. */
+  default List<String> ofNodes(Collection<Integer> ids) {
+    return ids.stream().map(this::ofNode).toList();
+  }
 
   /**
    * Returns a text with names and addresses in place of the numbers that the cluster has chosen.

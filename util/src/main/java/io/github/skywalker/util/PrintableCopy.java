@@ -5,13 +5,13 @@ import java.io.Writer;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces in the log an exception whose message throws. It has the class name, the stack trace,
  * the causes and the suppressed exceptions of the original.
  */
-final class PrintableCopy extends Exception {
+public final class PrintableCopy extends Exception {
   private static final long serialVersionUID = 1L;
 
   private PrintableCopy(Throwable original, Set<Throwable> copied) {
@@ -33,16 +33,36 @@ final class PrintableCopy extends Exception {
     return new PrintableCopy(original, Collections.newSetFromMap(new IdentityHashMap<>()));
   }
 
-  /** Passes an exception to a logger, or its copy if the exception cannot be printed. */
-  static void log(Throwable thrown, Consumer<Throwable> logger) {
+  /**
+   * Returns an exception for a logger: the exception itself, or a copy if it cannot be printed. Use
+   * it for each exception that the application may have thrown.
+   */
+  public static Throwable printable(Throwable thrown) {
     try {
-      // Some loggers drop the line, or fail later on another thread. So this call fails first.
+      // A logger would throw at its caller, drop the line, or fail later on another thread.
       thrown.printStackTrace(new PrintWriter(Writer.nullWriter()));
-      logger.accept(thrown);
+      read(thrown, Collections.newSetFromMap(new IdentityHashMap<>()));
+      return thrown;
     } catch (OutOfMemoryError lack) {
       throw lack;
     } catch (Throwable unprintable) {
-      logger.accept(of(thrown));
+      try {
+        return of(thrown);
+      } catch (Throwable fault) { // The copy calls getStackTrace, which may be user code too.
+        return new Exception(ExceptionText.unprintable(thrown, fault));
+      }
+    }
+  }
+
+  /** Calls the methods that loggers use in place of {@code printStackTrace}. */
+  private static void read(@Nullable Throwable thrown, Set<Throwable> seen) {
+    if (thrown != null && seen.add(thrown)) {
+      var unusedMessage = thrown.getMessage();
+      var unusedTrace = thrown.getStackTrace();
+      read(thrown.getCause(), seen);
+      for (Throwable suppressed : thrown.getSuppressed()) {
+        read(suppressed, seen);
+      }
     }
   }
 }

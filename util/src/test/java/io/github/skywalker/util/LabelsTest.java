@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,21 +73,12 @@ final class LabelsTest {
   }
 
   @Test
-  void theLoggerNamesAGroupOnlyWhileItsNumberHasOneMeaning() {
-    LabelingLogger log = new LabelingLogger(LabelsTest.class);
-    Labels otherCluster = new Known(Map.of(1_000_001, "z"), Map.of());
-    try (LogLines lines = new LogLines(LabelsTest.class)) {
-      LabelingLogger.add(LABELS);
-      log.warn("Group {}: {}", 1_000_001, "{}");
-      LabelingLogger.add(otherCluster);
-      log.warn("Group {} on node {}", 1_000_001, 726_112_296, new Error());
-      LabelingLogger.remove(LABELS);
-      LabelingLogger.remove(otherCluster);
-      log.warn("Node {}", 726_112_296);
-
-      assertEquals(
-          List.of("Group \"a\": {}", "Group 1000001 on node db1:7001", "Node 726112296"),
-          lines.texts());
-    }
+  void onlyNumbersThatTheClusterHasChosenAndKnowsHaveLabels() {
+    assertEquals(
+        List.of("7", "(catalog)", "\"b c\"", "1000009"),
+        Stream.of(7, 1_000_000, 1_000_002, 1_000_009).map(LABELS::ofGroup).toList());
+    assertEquals(
+        List.of("2", "db1:7001", "726112297"),
+        LABELS.ofNodes(List.of(2, 726_112_296, 726_112_297)));
   }
 }

@@ -1,15 +1,17 @@
 package io.github.skywalker.util;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log has the stack trace of an exception whose message throws. */
 final class UnprintableLogTest {
-  private static final LabelingLogger log = new LabelingLogger(UnprintableLogTest.class);
+  private static final Logger log = LoggerFactory.getLogger(UnprintableLogTest.class);
 
   private static final class Unprintable extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -35,7 +37,8 @@ final class UnprintableLogTest {
   @Test
   void theTraceHasTheClassTheFramesAndTheCause() {
     try (LogLines lines = new LogLines(UnprintableLogTest.class)) {
-      log.error("Group {} halts.", 7, faultyMethod().initCause(new IOException("the cause")));
+      log.error(
+          "Group {} halts.", 7, printable(faultyMethod().initCause(new IOException("the cause"))));
       assertTraceHas(lines, "$Unprintable (its message throws", ".faultyMethod(", "the cause");
     }
   }
@@ -46,15 +49,32 @@ final class UnprintableLogTest {
     outer.initCause(faultyMethod().initCause(outer)); // The causes form a cycle.
     outer.addSuppressed(faultyMethod());
     try (LogLines lines = new LogLines(UnprintableLogTest.class)) {
-      log.warn("A call has failed.", outer);
+      log.warn("A call has failed.", printable(outer));
       assertTraceHas(lines, "the outer one", "Caused by", "Suppressed", ".faultyMethod(");
+    }
+  }
+
+  @Test
+  void theLineIsLoggedIfTheStackTraceThrows() {
+    Exception traceless =
+        new IOException() {
+          private static final long serialVersionUID = 1;
+
+          @Override
+          public StackTraceElement[] getStackTrace() {
+            throw new IllegalStateException("no trace");
+          }
+        };
+    try (LogLines lines = new LogLines(UnprintableLogTest.class)) {
+      log.warn("A call has failed.", printable(new Error(traceless)));
+      assertTraceHas(lines, "java.lang.Error");
     }
   }
 
   @Test
   void theFaultOfATaskHasItsTraceToo() {
     try (LogLines lines = new LogLines(UnprintableLogTest.class)) {
-      FaultReport.report(LoggerFactory.getLogger(UnprintableLogTest.class), faultyMethod());
+      FaultReport.report(log, faultyMethod());
       assertTraceHas(lines, "$Unprintable (its message throws", ".faultyMethod(");
     }
   }

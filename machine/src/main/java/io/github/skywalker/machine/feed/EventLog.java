@@ -9,7 +9,6 @@ import io.github.skywalker.proto.EventBlock;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.StoredEvent;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +16,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The kept events of one replica: segments on disk, and a short tail in memory. Rules O1, O2.
@@ -34,7 +35,7 @@ public final class EventLog {
   private static final int READ_AHEAD_BYTES = 128 << 10;
 
   private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
-  private static final LabelingLogger log = new LabelingLogger(EventLog.class);
+  private static final Logger log = LoggerFactory.getLogger(EventLog.class);
 
   /** Null if all events stay in memory. */
   private final @Nullable FeedFiles files;

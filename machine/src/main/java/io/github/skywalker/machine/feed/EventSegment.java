@@ -11,7 +11,6 @@ import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Consecutive blocks of events in one file. Events are deleted in whole segments.
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * blocks. Any thread may read the file between {@link #hold} and {@link #release}.
  */
 final class EventSegment {
-  private static final LabelingLogger log = new LabelingLogger(EventSegment.class);
+  private static final Logger log = LoggerFactory.getLogger(EventSegment.class);
 
   /** The place of a block in the file. */
   static final class Block {

@@ -1,5 +1,6 @@
 package io.github.skywalker.network.feed;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -11,7 +12,6 @@ import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Mirror;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +19,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes a selection of events to listeners and to subscribers of {@link Flow}. Immutable. */
 class SelectedFeed implements Feed {
-  private static final LabelingLogger log = new LabelingLogger(SelectedFeed.class);
+  private static final Logger log = LoggerFactory.getLogger(SelectedFeed.class);
 
   final RoutedFeeds feeds;
   private final Selection selection;
@@ -92,7 +94,7 @@ class SelectedFeed implements Feed {
                   subscriber.onError(failure);
                 }
               } catch (RuntimeException fault) {
-                log.error("The method onError of a subscriber has failed.", fault);
+                log.error("The method onError of a subscriber has failed.", printable(fault));
               }
             });
     queue.begin(() -> subscriber.onSubscribe(queue));
@@ -115,7 +117,9 @@ class SelectedFeed implements Feed {
                   log.warn("{}", end.getMessage());
                 }
               } else if (failure != null) {
-                log.error("A subscription has ended, because its listener has failed.", failure);
+                log.error(
+                    "A subscription has ended, because its listener has failed.",
+                    printable(failure));
               }
               started.completeExceptionally(
                   failure != null

@@ -1,9 +1,10 @@
 package io.github.skywalker.network.requests;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Interrupts;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
@@ -15,6 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls the callbacks of a group, or of a shard of groups, in order. If one does not return when
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Callbacks {
 
-  private static final LabelingLogger log = new LabelingLogger(RequestRouter.class);
+  private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
   /** Calls that were added together. */
   private static final class Calls {
@@ -140,6 +143,6 @@ public final class Callbacks {
 
   private static void failed(Throwable fault) {
     MemoryAlarm.check(fault);
-    log.error("The callback of a proposal failed.", fault);
+    log.error("The callback of a proposal failed.", printable(fault));
   }
 }

@@ -7,13 +7,14 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a client to each node directly if that works, and otherwise through a node to which it
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the client's loop.
  */
 final class ClientRoutes implements ClientTransport {
-  private static final LabelingLogger log = new LabelingLogger(ClientRoutes.class);
+  private static final Logger log = LoggerFactory.getLogger(ClientRoutes.class);
 
   /** The time for a direct connection before a relayed one is tried too. Firewalls are silent. */
   private static final long HEAD_START_NANOS = 200_000_000;

@@ -1,12 +1,13 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.Address;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster that a client belongs to, and the nodes of other clusters that it has met. Rule J5.
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the client's loop, unless a method says otherwise.
  */
 final class ClusterChoice {
-  private static final LabelingLogger log = new LabelingLogger(ClusterChoice.class);
+  private static final Logger log = LoggerFactory.getLogger(ClusterChoice.class);
 
   /** The most characters of an id that are kept for reports. */
   private static final int MAX_SHOWN_CHARACTERS = 64;

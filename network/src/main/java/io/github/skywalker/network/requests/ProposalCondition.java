@@ -1,15 +1,18 @@
 package io.github.skywalker.network.requests;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.ProposeOptions;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls a {@link ProposeOptions#condition}, and keeps its exceptions from the loop. Thread: any.
  */
 public record ProposalCondition(BooleanSupplier ofUser) implements BooleanSupplier {
-  private static final LabelingLogger log = new LabelingLogger(ProposalCondition.class);
+  private static final Logger log = LoggerFactory.getLogger(ProposalCondition.class);
 
   /** Returns the condition of a proposal; null if it has none. */
   public static @Nullable ProposalCondition of(ProposeOptions how) {
@@ -21,7 +24,9 @@ public record ProposalCondition(BooleanSupplier ofUser) implements BooleanSuppli
     try {
       return ofUser.getAsBoolean();
     } catch (RuntimeException fault) {
-      log.error("The condition of a proposal has failed, so the proposal is cancelled.", fault);
+      log.error(
+          "The condition of a proposal has failed, so the proposal is cancelled.",
+          printable(fault));
       return false;
     }
   }

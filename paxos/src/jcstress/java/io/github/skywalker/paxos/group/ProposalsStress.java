@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.TaskLoop;
 import java.util.List;
@@ -100,7 +101,8 @@ public class ProposalsStress {
               () -> 0,
               Runnable::run,
               new ResultCounter(NodeObserver.NONE),
-              new ProposalWakeup(loop(), System::nanoTime, () -> {}));
+              new ProposalWakeup(loop(), System::nanoTime, () -> {}),
+              Labels.NONE);
     }
 
     private TaskLoop loop() {

@@ -3,11 +3,12 @@ package io.github.skywalker.paxos.backup;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The pause of all messages during a part of a backup. It begins with the first {@link #renew}. Not
@@ -15,7 +16,7 @@ import java.time.Duration;
  */
 final class BackupHold implements Closeable {
   private static final Duration LEAST_TIME = Duration.ofSeconds(30);
-  private static final LabelingLogger log = new LabelingLogger(BackupHold.class);
+  private static final Logger log = LoggerFactory.getLogger(BackupHold.class);
 
   private final BackupSource source;
   private final CallClock clock;

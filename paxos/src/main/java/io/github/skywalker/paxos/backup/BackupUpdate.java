@@ -12,7 +12,6 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a backup by a newer one of the same cluster. The new backup is written to a
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * So the directory is a complete backup at each moment. Not thread-safe.
  */
 final class BackupUpdate implements Closeable {
-  private static final LabelingLogger log = new LabelingLogger(BackupUpdate.class);
+  private static final Logger log = LoggerFactory.getLogger(BackupUpdate.class);
 
   private final Disk disk = new FileDisk();
   private final Path directory;

@@ -9,7 +9,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A backup of all groups of a running node. It takes a checkpoint of one group after the other, and
@@ -54,7 +55,7 @@ public final class ClusterBackup {
 
   private static final int ID_BYTES = 16;
 
-  private static final LabelingLogger log = new LabelingLogger(ClusterBackup.class);
+  private static final Logger log = LoggerFactory.getLogger(ClusterBackup.class);
 
   private final BackupSource source;
   private long bytesPerSecond = DEFAULT_BYTES_PER_SECOND;

@@ -10,7 +10,6 @@ import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.messages.LogCut;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the copies in a backup agree on their messages while these keep flowing. It copies the
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class LogAlignment {
-  private static final LabelingLogger log = new LabelingLogger(LogAlignment.class);
+  private static final Logger log = LoggerFactory.getLogger(LogAlignment.class);
 
   /** The most rounds, if other groups end in each of them. */
   private static final int MAX_ROUNDS = 30;
@@ -82,7 +83,7 @@ final class LogAlignment {
         attachAll(cut);
         return;
       }
-      log.info("The backup reads the logs again: {}", obstacles);
+      log.info("The backup reads the logs again: {}", backup.withNames(obstacles.toString()));
       if (most > 1) { // After a first failure, the group has probably been deleted.
         backup.pauseAfter(most);
       }
@@ -163,7 +164,7 @@ final class LogAlignment {
       tail.read(source, cut, backup::keepLogs);
       return true;
     } catch (UnreadableException failed) {
-      log.debug("The log of group {} cannot be read.", source.group(), failed);
+      log.debug("The log of {} cannot be read.", backup.describe(source.group()), failed);
       return false;
     }
   }

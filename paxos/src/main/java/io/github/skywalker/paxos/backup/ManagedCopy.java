@@ -10,7 +10,8 @@ import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
@@ -22,6 +23,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The catalog and its groups in a backup that is being written. Not thread-safe. */
 final class ManagedCopy {
@@ -31,7 +34,7 @@ final class ManagedCopy {
   /** The pause after the first round. It doubles with each round. */
   private static final long FIRST_PAUSE_MILLIS = 200;
 
-  private static final LabelingLogger log = new LabelingLogger(ManagedCopy.class);
+  private static final Logger log = LoggerFactory.getLogger(ManagedCopy.class);
 
   private final GroupCopier copier;
   private final CallClock clock;
@@ -42,7 +45,7 @@ final class ManagedCopy {
   private final Set<Integer> wanted = new HashSet<>();
 
   /** The names of all groups in the copy of the catalog. */
-  private final SortedMap<Integer, String> names = new TreeMap<>();
+  private final Map<Integer, String> names = new TreeMap<>();
 
   private CatalogImage catalog = CatalogImage.getDefaultInstance();
   private int deletions;
@@ -174,7 +177,7 @@ final class ManagedCopy {
     try {
       copier.keepLog(taken);
     } catch (UnreadableException failed) { // A newer checkpoint replaces a log that is gone.
-      log.debug("The log of group {} is not kept.", taken.group(), failed);
+      log.debug("The log of {} is not kept.", describe(taken.group()), failed);
     }
   }
 
@@ -185,7 +188,9 @@ final class ManagedCopy {
       copier.keepLog(new Taken(Catalog.GROUP, copy.instance(), copy.taken()));
       return true;
     } catch (UnreadableException failed) {
-      log.info("The backup cannot read logs, and may pause the messages: {}", failed.getMessage());
+      log.info(
+          "The backup cannot read logs, and may pause the messages: {}",
+          withNames(ExceptionText.rawMessage(failed)));
       return false;
     }
   }
@@ -240,6 +245,12 @@ final class ManagedCopy {
 
   String describe(int group) {
     return "\"" + names.get(group) + "\" (group " + group + ")";
+  }
+
+  /** Returns a text with the names of the groups in this backup. */
+  String withNames(String text) {
+    Labels labels = names::get;
+    return labels.in(text);
   }
 
   void pauseAfter(int round) throws InterruptedIOException {

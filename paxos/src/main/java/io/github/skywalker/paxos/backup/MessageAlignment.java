@@ -10,7 +10,7 @@ import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.managed.messages.MessageCut.Conflict;
 import io.github.skywalker.paxos.runtime.CallClock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the copies in a backup agree on the messages between their groups, by a {@link
@@ -36,7 +38,7 @@ final class MessageAlignment {
   /** Is well below the time for which a node keeps a checkpoint after a request. */
   private static final long RETAIN_NANOS = 10_000_000_000L;
 
-  private static final LabelingLogger log = new LabelingLogger(MessageAlignment.class);
+  private static final Logger log = LoggerFactory.getLogger(MessageAlignment.class);
 
   private final BackupSource source;
   private final CallClock clock;
@@ -78,7 +80,9 @@ final class MessageAlignment {
                   + ". Repeat it when all groups work, and all nodes reach the catalog",
               failed);
         }
-        log.info("The backup compares the messages again: {}", failed.getMessage());
+        log.info(
+            "The backup compares the messages again: {}",
+            backup.withNames(ExceptionText.rawMessage(failed)));
         backup.pauseAfter(number);
       }
     }
@@ -141,7 +145,7 @@ final class MessageAlignment {
           log.info(
               "The backup relies on its copy of {}, which has no messages: {}",
               backup.describe(group),
-              failed.getMessage());
+              backup.withNames(ExceptionText.rawMessage(failed)));
         }
       }
       return false;
@@ -262,7 +266,8 @@ final class MessageAlignment {
         try {
           copier.retain(taken);
         } catch (UnreadableException failed) { // Its copy reports a failure that lasts.
-          log.debug("The checkpoint of group {} was not retained.", taken.group(), failed);
+          log.debug(
+              "The checkpoint of {} was not retained.", backup.describe(taken.group()), failed);
         }
       }
       retainedAt = clock.nanos();

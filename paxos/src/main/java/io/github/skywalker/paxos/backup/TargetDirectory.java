@@ -5,12 +5,13 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An empty directory that a backup or a restore fills. If that fails, everything in the directory
@@ -27,7 +28,7 @@ final class TargetDirectory implements Closeable {
    */
   private static final String UNFINISHED = BackupManifest.FILE + DurableFiles.TEMPORARY_SUFFIX;
 
-  private static final LabelingLogger log = new LabelingLogger(TargetDirectory.class);
+  private static final Logger log = LoggerFactory.getLogger(TargetDirectory.class);
 
   private final Disk disk = new FileDisk();
   private final Path path;

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.machine.BuiltInState;
@@ -20,13 +22,14 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fetches a checkpoint from another node for one group, when that node's log no longer holds the
@@ -38,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointFetcher {
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointFetcher.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointFetcher.class);
 
   /** After this many periods without a piece, the fetcher accepts an offer of another node. */
   private static final int MAX_SILENCE_OF_SENDER = 4;
@@ -185,9 +188,9 @@ public final class CheckpointFetcher {
       isStalled = false;
       log.info(
           "Group {}: fetching the checkpoint of instance {} from node {}, beginning at byte {}.",
-          group.id(),
+          checkpoints.label(),
           name.getInstance(),
-          node,
+          checkpoints.labels().ofNode(node),
           opened.doneBytes());
       askAgainFrom(opened);
       proceed(opened);
@@ -423,9 +426,9 @@ public final class CheckpointFetcher {
     log.info(
         "Group {}: received the checkpoint of instance {} from node {}, {} bytes, of which {} were"
             + " sent.",
-        group.id(),
+        checkpoints.label(),
         manifest.instance(),
-        sender,
+        checkpoints.labels().ofNode(sender),
         manifest.totalBytes(),
         complete.lackedBytes());
     observer.checkpointReceived(group.id(), sender, manifest.instance(), manifest.totalBytes());
@@ -446,7 +449,10 @@ public final class CheckpointFetcher {
   /** Ends the transfer and deletes the received files, because the checkpoint cannot be used. */
   private void refuse(int node, DamagedException why) {
     log.warn(
-        "Group {}: the checkpoint of node {} is refused: {}.", group.id(), node, why.getMessage());
+        "Group {}: the checkpoint of node {} is refused: {}.",
+        checkpoints.label(),
+        checkpoints.labels().ofNode(node),
+        why.getMessage());
     observer.refused("node " + node, String.valueOf(why.getMessage()));
     StagedCheckpoint refused = staged;
     endTransfer();
@@ -454,7 +460,7 @@ public final class CheckpointFetcher {
       try {
         refused.discard();
       } catch (IOException failed) {
-        log.warn("Group {}: the received files could not be deleted.", group.id(), failed);
+        log.warn("Group {}: the received files could not be deleted.", checkpoints.label(), failed);
       }
     }
   }
@@ -462,8 +468,8 @@ public final class CheckpointFetcher {
   private void fail(IOException why) {
     log.warn(
         "Group {}: a checkpoint could not be received. The transfer continues with the next offer.",
-        group.id(),
-        why);
+        checkpoints.label(),
+        printable(why));
     endTransfer();
   }
 }

@@ -5,8 +5,9 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the machines of one group load the checkpoints that replace their state, and marks an
@@ -15,7 +16,7 @@ import java.io.IOException;
  * <p>Thread: group loop, unless a method says otherwise.
  */
 public final class CheckpointLoader {
-  private static final LabelingLogger log = new LabelingLogger(CheckpointLoader.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointLoader.class);
 
   private final GroupContext context;
   private final GroupCheckpoints kept;
@@ -87,7 +88,7 @@ public final class CheckpointLoader {
                 kept.markers().noteDispute(instance);
               } catch (IOException failed) {
                 log.warn(
-                    "Group {}: the disputed instance cannot be recorded.", kept.group(), failed);
+                    "Group {}: the disputed instance cannot be recorded.", kept.label(), failed);
               }
             });
   }

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.GroupOptions;
@@ -21,7 +23,6 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
@@ -34,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the checkpoints of one group when they are due. The capture passes through the queue of the
@@ -55,7 +58,7 @@ public final class CheckpointScheduler {
 
   private static final Duration LONG_TIME = Duration.ofSeconds(1);
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointScheduler.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointScheduler.class);
 
   /** The built-in state at one instance. */
   private record Point(GroupImage image, OptionalInt lastChecksum) {}
@@ -569,7 +572,7 @@ public final class CheckpointScheduler {
     try {
       kept.keep(count, each -> each == oldest || inUse.mustKeep(each));
     } catch (IOException failed) {
-      log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
+      log.warn("Group {}: old checkpoints could not be deleted.", kept.label(), failed);
     }
     if (spaceNeeded) {
       cleaner.cleanAll();
@@ -584,14 +587,12 @@ public final class CheckpointScheduler {
     measureAt = clock.nanos() + Math.max(LONG_TIME.toNanos(), 4 * time.toNanos());
     space.written(began.copiedBytes, began.loggedBytes);
     observer.checkpointed(options.id(), manifest.instance(), manifest.totalBytes(), time);
-    String text =
-        String.format(
-            "Group %d: checkpoint at instance %d, %d bytes in %d ms",
-            options.id(), manifest.instance(), manifest.totalBytes(), time.toMillis());
+    String line = "Group {}: checkpoint at instance {}, {} bytes in {} ms";
+    Object[] values = {kept.label(), manifest.instance(), manifest.totalBytes(), time.toMillis()};
     if (manifest.totalBytes() >= LARGE_BYTES || time.compareTo(LONG_TIME) >= 0) {
-      log.info(text);
+      log.info(line, values);
     } else {
-      log.debug(text); // Not INFO: a backup takes a checkpoint of each of thousands of groups.
+      log.debug(line, values); // A backup takes a checkpoint of each of thousands of groups.
     }
     succeeded(waiting, manifest.instance());
   }
@@ -613,9 +614,9 @@ public final class CheckpointScheduler {
       log.warn(
           "Group {}: the checkpoint of instance {} could not be taken. The previous one remains in"
               + " use.",
-          options.id(),
+          kept.label(),
           instance,
-          why);
+          printable(why));
       observer.checkpointFailed(options.id(), ExceptionText.rawMessage(why));
     }
     Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
@@ -688,7 +689,7 @@ public final class CheckpointScheduler {
                   } catch (IOException failed) {
                     log.warn(
                         "Group {}: the checkpoints of the removed group could not be deleted.",
-                        options.id(),
+                        kept.label(),
                         failed);
                   }
                 }));

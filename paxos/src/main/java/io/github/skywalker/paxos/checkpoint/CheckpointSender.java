@@ -16,7 +16,6 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,6 +24,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the checkpoints of one group to nodes that need instances which this node has deleted from
@@ -38,7 +39,7 @@ public final class CheckpointSender {
   /** The files of a transfer up to this number are the manifest and the list of immutable files. */
   public static final int LAST_LIST = 1;
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointSender.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointSender.class);
 
   /**
    * The manifest of the checkpoint that was sent last. Cached, so that it is not read for each
@@ -107,7 +108,7 @@ public final class CheckpointSender {
       log.warn(
           "Group {}: the checkpoint of instance {} cannot be read, and is not offered to other"
               + " nodes.",
-          group(),
+          checkpoints.label(),
           newest,
           failed);
     }
@@ -155,7 +156,7 @@ public final class CheckpointSender {
     } catch (IOException failed) {
       log.warn(
           "Group {}: a piece of the checkpoint of instance {} cannot be read.",
-          group(),
+          checkpoints.label(),
           name.getInstance(),
           failed);
       gone(node, name);

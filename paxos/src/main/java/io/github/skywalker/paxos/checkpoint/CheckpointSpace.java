@@ -1,13 +1,14 @@
 package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The disk space that the checkpoints of one group need next, and the space that they can give up.
@@ -20,7 +21,7 @@ public final class CheckpointSpace {
   private static final long SMALL_COPY_BYTES = 64 << 10;
   private static final long FEW_LINKED_BYTES = 1 << 20;
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointSpace.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointSpace.class);
 
   private static final AtomicLongFieldUpdater<CheckpointSpace> OWED =
       AtomicLongFieldUpdater.newUpdater(CheckpointSpace.class, "owedBytes");
@@ -176,10 +177,10 @@ public final class CheckpointSpace {
               log.warn(
                   "Group {}: the state that was kept for an inspection is deleted, because the disk"
                       + " is short of space.",
-                  kept.group());
+                  kept.label());
             }
           } catch (IOException failed) {
-            log.warn("Group {}: a replaced state could not be deleted.", kept.group(), failed);
+            log.warn("Group {}: a replaced state could not be deleted.", kept.label(), failed);
           }
         });
   }
@@ -216,7 +217,7 @@ public final class CheckpointSpace {
       kept.measureOlder();
     } catch (IOException unreadable) {
       log.debug(
-          "Group {}: an old checkpoint was just deleted, or is damaged.", kept.group(), unreadable);
+          "Group {}: an old checkpoint was just deleted, or is damaged.", kept.label(), unreadable);
     }
   }
 
@@ -228,7 +229,7 @@ public final class CheckpointSpace {
           : 0;
     } catch (IOException unreadable) {
       log.debug(
-          "Group {}: the checkpoint was just deleted, or is damaged.", kept.group(), unreadable);
+          "Group {}: the checkpoint was just deleted, or is damaged.", kept.label(), unreadable);
       return 0;
     }
   }
@@ -255,7 +256,7 @@ public final class CheckpointSpace {
     try {
       kept.keep(1, inUse::mustKeep);
     } catch (IOException failed) {
-      log.warn("Group {}: old checkpoints could not be deleted.", kept.group(), failed);
+      log.warn("Group {}: old checkpoints could not be deleted.", kept.label(), failed);
     }
     cleaner.cleanAll();
   }

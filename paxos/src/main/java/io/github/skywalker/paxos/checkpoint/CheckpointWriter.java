@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.machine.Capture;
 import io.github.skywalker.machine.GroupImage;
@@ -8,7 +10,6 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.DeclaredFiles;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.SmallCheckpoints;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes one checkpoint. Each machine is written in a task of its own, so that checkpoints of other
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointWriter {
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointWriter.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointWriter.class);
 
   /** Receives the result. Either {@code written} or {@code failed} is called, once. */
   interface Listener {
@@ -173,9 +176,9 @@ final class CheckpointWriter {
               MemoryAlarm.check(fault);
               log.error(
                   "Group {}: machine {} has failed to close the state that it had captured.",
-                  checkpoints.group(),
+                  checkpoints.label(),
                   machine,
-                  fault);
+                  printable(fault));
             });
     boolean unused = Thread.interrupted(); // Set by a machine; it would disturb later writes.
   }

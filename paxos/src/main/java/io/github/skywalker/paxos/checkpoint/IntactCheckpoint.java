@@ -11,13 +11,14 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the checkpoint from which a replica starts. A checkpoint that is damaged, or contains a
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IntactCheckpoint {
 
-  private static final LabelingLogger log = new LabelingLogger(IntactCheckpoint.class);
+  private static final Logger log = LoggerFactory.getLogger(IntactCheckpoint.class);
 
   /**
    * The checkpoint of the start.
@@ -108,8 +109,8 @@ public final class IntactCheckpoint {
       }
       log.error(
           "Group {}: {}. This node deletes it, and uses an earlier one if there is any.",
-          checkpoints.group(),
-          problem);
+          checkpoints.label(),
+          checkpoints.labels().in(problem));
       checkpoints.delete(instance);
     }
     return null;

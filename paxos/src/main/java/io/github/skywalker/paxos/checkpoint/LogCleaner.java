@@ -6,10 +6,11 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the part of one group's log that its durable checkpoints cover (Rule C3). Each checkpoint
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class LogCleaner {
 
-  private static final LabelingLogger logger = new LabelingLogger(LogCleaner.class);
+  private static final Logger logger = LoggerFactory.getLogger(LogCleaner.class);
 
   /** The replica whose log is cleaned. */
   public interface Listener {
@@ -123,7 +124,7 @@ public final class LogCleaner {
     try {
       return bytes <= log.spareBytes();
     } catch (IOException unknown) {
-      logger.warn("Group {}: the free disk space is unknown.", options.id(), unknown);
+      logger.warn("Group {}: the free disk space is unknown.", checkpoints.label(), unknown);
       return false;
     }
   }

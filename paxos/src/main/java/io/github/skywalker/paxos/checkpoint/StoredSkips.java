@@ -4,12 +4,13 @@ import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file with the skipped commands of a group. It repeats decisions that are in the log. */
 public final class StoredSkips {
-  private static final LabelingLogger log = new LabelingLogger(StoredSkips.class);
+  private static final Logger log = LoggerFactory.getLogger(StoredSkips.class);
 
   private StoredSkips() {}
 
@@ -20,7 +21,7 @@ public final class StoredSkips {
     } catch (DamagedException | MalformedValueException damaged) {
       log.warn(
           "Group {}: the list of skipped commands is not used: {}. The log has them too.",
-          kept.group(),
+          kept.label(),
           damaged.getMessage());
       return Skips.NONE;
     }

@@ -17,7 +17,7 @@ import io.github.skywalker.proto.UpgradeStep;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +33,8 @@ import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finalizes the upgrade of a cluster to a newer format. One node asks all others in three steps,
@@ -68,9 +70,10 @@ public final class FormatUpgrade {
 
   private static final long MAX_PAUSE_NANOS = 3_600_000_000_000L;
 
-  private static final LabelingLogger log = new LabelingLogger(FormatUpgrade.class);
+  private static final Logger log = LoggerFactory.getLogger(FormatUpgrade.class);
 
   private final Member self;
+  private final Labels labels;
   private final NodeDirectory directory;
   private final PeerAdmission peerAdmission;
   private final RunLoop loop;
@@ -101,6 +104,7 @@ public final class FormatUpgrade {
       PeerDirectory peers,
       Collection<ReadOnlyGroup> groups) {
     this.self = resources.options().self();
+    this.labels = resources.labels();
     this.directory = resources.storage().directory();
     this.peerAdmission = peerAdmission;
     this.loop = resources.loops().background();
@@ -535,7 +539,7 @@ public final class FormatUpgrade {
       String refusal = step == UpgradeStep.FINISH ? null : why;
       present = null;
       if (founds && refusal != null) {
-        log.warn("The new cluster has not chosen its format yet: {}", refusal);
+        log.warn("The new cluster has not chosen its format yet: {}", labels.in(refusal));
       }
 
       List<CompletableFuture<Formats>> all = List.copyOf(futures);

@@ -5,7 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -14,6 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Halts this node when another one has found that its data directory lacks votes. Rules S3, S5.
@@ -22,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnExclusion {
 
-  private static final LabelingLogger log = new LabelingLogger(OwnExclusion.class);
+  private static final Logger log = LoggerFactory.getLogger(OwnExclusion.class);
 
   private final int self;
+  private final Labels labels;
   private final Path path;
   private final NodeDirectory directory;
   private final Collection<Group> groups;
@@ -41,9 +44,14 @@ public final class OwnExclusion {
    * @param background the loop that writes to the data directory
    */
   public OwnExclusion(
-      NodeOptions options, NodeDirectory directory, Collection<Group> groups, Executor background)
+      NodeOptions options,
+      NodeDirectory directory,
+      Collection<Group> groups,
+      Executor background,
+      Labels labels)
       throws IOException {
     this.self = options.self().nodeId();
+    this.labels = labels;
     this.path = options.dataDirectory().toAbsolutePath().normalize();
     this.directory = directory;
     this.groups = groups;
@@ -100,7 +108,10 @@ public final class OwnExclusion {
     try {
       directory.noteExclusion(why);
     } catch (IOException failed) {
-      log.error("The exclusion of node {} cannot be stored. Do not start it again.", self, failed);
+      log.error(
+          "The exclusion of node {} cannot be stored. Do not start it again.",
+          labels.ofNode(self),
+          failed);
     }
   }
 
@@ -109,7 +120,10 @@ public final class OwnExclusion {
     if (!reason.compareAndSet(null, why)) {
       return false;
     }
-    log.error("Node {} halts all its groups, because another node has excluded it: {}.", self, why);
+    log.error(
+        "Node {} halts all its groups, because another node has excluded it: {}.",
+        labels.ofNode(self),
+        labels.in(why));
     groups.forEach(group -> group.shutdown().leave(why));
     excluded.complete(null);
     return true;

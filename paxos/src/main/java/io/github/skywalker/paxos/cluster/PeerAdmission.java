@@ -14,7 +14,7 @@ import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.PeerRecord;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +27,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which process is admitted with a node id (Rules S1, S2). Each start of a node has a
@@ -66,7 +68,7 @@ public final class PeerAdmission implements Admission {
   private static final Set<RefusalKind> EXCLUSIONS =
       Set.of(RefusalKind.OTHER_DIRECTORY, RefusalKind.LATER_START, RefusalKind.LOG_TOO_SHORT);
 
-  private static final LabelingLogger log = new LabelingLogger(PeerAdmission.class);
+  private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
   /** The process that was admitted last with a node id, as it has introduced itself. */
   private record Running(StartRecord start) {
@@ -77,6 +79,7 @@ public final class PeerAdmission implements Admission {
   }
 
   private final NodeDirectory directory;
+  private final Labels labels;
   private final long recoveredBatch;
   private final RunLoop loop;
   private final Clock clock;
@@ -102,6 +105,7 @@ public final class PeerAdmission implements Admission {
   public PeerAdmission(
       NodeResources resources, OwnExclusion exclusion, Grants grants, JoinedCluster cluster) {
     this.cluster = cluster;
+    this.labels = resources.labels();
     this.directory = resources.storage().directory();
     this.recoveredBatch = resources.storage().log().recoveredBatch();
     this.loop = resources.loops().background();
@@ -125,6 +129,11 @@ public final class PeerAdmission implements Admission {
   /** Passes clients and visits to the managed layer from now on. Thread: any. */
   public void serve(Visitors handler) {
     visitors = handler;
+  }
+
+  @Override
+  public Labels labels() {
+    return labels;
   }
 
   @Override
@@ -340,10 +349,12 @@ public final class PeerAdmission implements Admission {
       directory.finalizeFormat(peersFormat); // Switches before messages of that format arrive.
       log.info(
           isNew
-              ? "Node {} reports that the cluster uses format {}. This new node uses it, too."
-              : "Node {} reports that the upgrade to format {} is finalized. This node now uses"
-                  + " this format, too.",
-          hello.getNodeId(),
+              ? "Node {}={}:{} reports that the cluster uses format {}. This new node uses it, too."
+              : "Node {}={}:{} reports that the upgrade to format {} is finalized. This node now"
+                  + " uses this format, too.",
+          hello.getNodeId(), // A new node has no labels yet.
+          hello.getHost(),
+          hello.getPort(),
           peersFormat);
     }
     return null;

@@ -19,7 +19,7 @@ import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +32,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The nodes that are connected to this one, and the newest memberships that they have reported. It
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerDirectory {
 
-  private static final LabelingLogger log = new LabelingLogger(PeerDirectory.class);
+  private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
 
   /** The most groups about which one call of {@link #askForLost} asks other nodes. */
   private static final int MAX_ASKED = 100;
@@ -83,6 +85,7 @@ public final class PeerDirectory {
   }
 
   private final Member self;
+  private final Labels labels;
   private final Network network;
   private final long firstPauseNanos;
   private final long longestPauseNanos;
@@ -114,8 +117,10 @@ public final class PeerDirectory {
       long firstPauseNanos,
       long longestPauseNanos,
       ChangedGroups changes,
-      Map<Integer, ? extends GroupMembers> groups) {
+      Map<Integer, ? extends GroupMembers> groups,
+      Labels labels) {
     this.groups = groups;
+    this.labels = labels;
     this.known = changes.subscribe("known nodes").tally(this::knownIn, sums);
     this.lost =
         changes
@@ -345,8 +350,8 @@ public final class PeerDirectory {
       log.info(
           "Group {}: no known member is connected. Node {} reports version {} of the membership:"
               + " {}. This node learns from these members.",
-          group.id(),
-          from,
+          labels.ofGroup(group.id()),
+          labels.ofNode(from),
           told.version(),
           told.members());
     }

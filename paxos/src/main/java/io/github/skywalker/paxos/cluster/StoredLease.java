@@ -4,9 +4,10 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the longest lease that a node grants. After a restart, the node must wait for that time
@@ -14,7 +15,7 @@ import java.io.IOException;
  */
 public final class StoredLease {
 
-  private static final LabelingLogger log = new LabelingLogger(StoredLease.class);
+  private static final Logger log = LoggerFactory.getLogger(StoredLease.class);
 
   private final NodeOptions options;
   private final NodeStorage storage;

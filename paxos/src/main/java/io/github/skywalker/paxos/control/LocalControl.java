@@ -34,6 +34,7 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeReset;
+import io.github.skywalker.util.Labels;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -251,7 +252,7 @@ public final class LocalControl implements NodeControl {
     try {
       options.checkFits(group);
     } catch (IllegalArgumentException unfit) {
-      MachineLife.discard(group.id(), group.machines());
+      MachineLife.discard(group.id(), group.machines(), Labels.NONE);
       throw unfit;
     }
     if (isManaged(group.id())) {
@@ -265,7 +266,7 @@ public final class LocalControl implements NodeControl {
   }
 
   private CompletableFuture<Void> refuseCreation(GroupOptions group, String reason) {
-    MachineLife.discard(group.id(), group.machines());
+    MachineLife.discard(group.id(), group.machines(), Labels.NONE);
     return failed(reason);
   }
 

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.controllers;
 
-import io.github.skywalker.util.LabelingLogger;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -15,6 +14,8 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The groups in which one controller has work. A group enters after a change, and stays until its
@@ -28,7 +29,7 @@ public final class WorkList {
   /** Progress passes through several threads, and is published by the last one. */
   private static final long PROGRESS_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final LabelingLogger log = new LabelingLogger(WorkList.class);
+  private static final Logger log = LoggerFactory.getLogger(WorkList.class);
 
   private final Subscription subscription;
   private final IntPredicate hasWork;

@@ -14,11 +14,12 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state that a restored or recovered group begins with: a checkpoint, and the values after it.
@@ -38,7 +39,7 @@ public record SavedGroup(
     Values values,
     long valueBytes) {
 
-  private static final LabelingLogger log = new LabelingLogger(SavedGroup.class);
+  private static final Logger log = LoggerFactory.getLogger(SavedGroup.class);
 
   /** Reads the value of an instance from {@link #firstValue} to {@link #upTo}. */
   public interface Values {
@@ -152,15 +153,14 @@ public record SavedGroup(
   }
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
-  static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group)
-      throws IOException {
+  static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept) throws IOException {
     for (long instance : kept.instances()) {
       try {
         return SavedCheckpoint.verified(kept, instance);
       } catch (DamagedException damaged) {
         log.warn(
             "Group {}: the checkpoint of instance {} is damaged and not used: {}",
-            group,
+            kept.label(),
             instance,
             damaged.getMessage());
       }
@@ -173,7 +173,7 @@ public record SavedGroup(
       throws IOException {
     LogRecord record = store.state(id);
     LogRecordCodec.State state = record == null ? null : LogRecordCodec.readState(record);
-    SavedCheckpoint checkpoint = checkpoints == null ? null : newestCheckpoint(checkpoints, id);
+    SavedCheckpoint checkpoint = checkpoints == null ? null : newestCheckpoint(checkpoints);
     SavedGroup begin =
         checkpoint != null
             ? of(checkpoint)

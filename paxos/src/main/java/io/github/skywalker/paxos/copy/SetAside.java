@@ -14,7 +14,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicas that a node has taken out of its log and keeps for an operator. Each one is a data
@@ -40,7 +42,7 @@ public final class SetAside {
   /** Lies above the boot counts in the copied entries, also if their origin has the same id. */
   private static final int BOOT_COUNT = 1 << 30;
 
-  private static final LabelingLogger log = new LabelingLogger(SetAside.class);
+  private static final Logger log = LoggerFactory.getLogger(SetAside.class);
 
   private final NodeResources resources;
   private final Disk disk;
@@ -119,9 +121,9 @@ public final class SetAside {
     } catch (DamagedException damaged) {
       log.warn(
           "Group {}: only its newest intact checkpoint is set aside, if there is one: {}",
-          group,
-          damaged.getMessage());
-      SavedGroup.SavedCheckpoint newest = SavedGroup.newestCheckpoint(checkpoints, group);
+          checkpoints.label(),
+          resources.labels().in(ExceptionText.rawMessage(damaged)));
+      SavedGroup.SavedCheckpoint newest = SavedGroup.newestCheckpoint(checkpoints);
       return newest != null
           ? SavedGroup.of(newest)
           : SavedGroup.empty(group, LogRecordCodec.NO_FOUNDERS);

@@ -14,7 +14,6 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +22,8 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a stopped node, for a recovery or a replay. Changes nothing in it. Records
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SurvivingNode implements Closeable {
 
-  private static final LabelingLogger log = new LabelingLogger(SurvivingNode.class);
+  private static final Logger log = LoggerFactory.getLogger(SurvivingNode.class);
 
   private final OfflineLog node;
   private final OfflineRecords records;
@@ -92,7 +93,7 @@ public final class SurvivingNode implements Closeable {
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
   public @Nullable SavedCheckpoint checkpoint(int group) throws IOException {
-    return SavedGroup.newestCheckpoint(checkpoints.of(group), group);
+    return SavedGroup.newestCheckpoint(checkpoints.of(group));
   }
 
   /** Returns the checksum of the last value of each checkpoint that names it, by instance. */

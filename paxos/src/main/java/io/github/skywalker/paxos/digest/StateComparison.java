@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.digest;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Member;
@@ -10,7 +12,7 @@ import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StateDigests;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.Version;
@@ -27,6 +29,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the states of the machines of this node with those of other nodes, for all groups.
@@ -49,7 +53,7 @@ public final class StateComparison {
   /** The number of groups that one line of the log names. */
   private static final int MAX_NAMED = 10;
 
-  private static final LabelingLogger log = new LabelingLogger(StateComparison.class);
+  private static final Logger log = LoggerFactory.getLogger(StateComparison.class);
 
   /**
    * The state of one group on this node.
@@ -77,6 +81,7 @@ public final class StateComparison {
   }
 
   private final int node;
+  private final Labels labels;
   private final Network network;
   private final DigestWork computing;
   private final RunLoop reporting;
@@ -106,8 +111,10 @@ public final class StateComparison {
       RunLoop reporting,
       Clock clock,
       long pauseNanos,
-      NodeObserver observer) {
+      NodeObserver observer,
+      Labels labels) {
     this.node = node;
+    this.labels = labels;
     this.network = network;
     this.computing = computing;
     this.reporting = reporting;
@@ -163,7 +170,7 @@ public final class StateComparison {
         });
   }
 
-  private static SortedMap<Integer, ByteString> compute(
+  private SortedMap<Integer, ByteString> compute(
       int group, long instance, SortedMap<Integer, StateDigest> states, Runnable pause) {
     SortedMap<Integer, ByteString> digests = new TreeMap<>();
     states.forEach(
@@ -174,16 +181,20 @@ public final class StateComparison {
             MemoryAlarm.check(fault);
             if (fault instanceof CancellationException
                 || fault.getCause() instanceof CancellationException) { // As during a close.
-              log.debug("Group {}: the digest of machine {} was cancelled.", group, machine, fault);
+              log.debug(
+                  "Group {}: the digest of machine {} was cancelled.",
+                  labels.ofGroup(group),
+                  machine,
+                  printable(fault));
               return;
             }
             log.warn(
                 "Group {}: the digest of machine {} at instance {} could not be computed. This node"
                     + " does not compare the state of the machine at this instance.",
-                group,
+                labels.ofGroup(group),
                 machine,
                 instance,
-                fault);
+                printable(fault));
           } finally {
             boolean unused =
                 Thread.interrupted(); // Set by a machine; it would disturb later tasks.
@@ -273,20 +284,20 @@ public final class StateComparison {
         (group, difference) ->
             places
                 .computeIfAbsent(difference, unused -> new ArrayList<>())
-                .add("group " + group + " after instance " + instances.get(group)));
-    places.forEach(StateComparison::report);
+                .add("group " + labels.ofGroup(group) + " after instance " + instances.get(group)));
+    places.forEach(this::report);
     news.forEach(
         (group, difference) ->
             observer.statesDiffer(group, instances.getOrDefault(group, 0L), difference.suspects()));
   }
 
-  private static void report(Difference difference, List<String> places) {
+  private void report(Difference difference, List<String> places) {
     int more = places.size() - MAX_NAMED;
     log.error(
         "The state of machine {} differs between nodes, in {}{}. {}",
         difference.machine(),
         String.join(", ", places.subList(0, Math.min(places.size(), MAX_NAMED))),
         more > 0 ? " and " + more + " more groups" : "",
-        difference.explanation());
+        labels.in(difference.explanation()));
   }
 }

@@ -14,7 +14,6 @@ import io.github.skywalker.proto.FeedResults.Result;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The watches of one subscriber at this node. Events are read only while a poll waits, so a slow
@@ -43,7 +44,7 @@ final class WatchLine {
   /** Under a policy, a subscriber of a type lists its groups again after this many ticks. */
   private static final int LISTING_TICKS = 10;
 
-  private static final LabelingLogger log = new LabelingLogger(WatchLine.class);
+  private static final Logger log = LoggerFactory.getLogger(WatchLine.class);
 
   final long id;
   private final WatchServer server;
@@ -184,7 +185,7 @@ final class WatchLine {
     } catch (IOException failed) {
       log.warn(
           "Group {}: events cannot be read, so their subscriber must use another replica: {}",
-          group.id(),
+          group.readOnly().label(),
           failed.toString());
       return false;
     }

@@ -9,13 +9,14 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the polls of all subscribers of a node, and wakes their watches when a replica has new
@@ -32,7 +33,7 @@ public final class WatchServer {
       "the clients of the node follow too many groups. Raise NodeOptions.maxPendingBytes, or add"
           + " nodes";
 
-  private static final LabelingLogger log = new LabelingLogger(WatchServer.class);
+  private static final Logger log = LoggerFactory.getLogger(WatchServer.class);
 
   private static final long TICK_NANOS = 1_000_000_000;
 

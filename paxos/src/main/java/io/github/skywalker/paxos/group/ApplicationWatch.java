@@ -8,9 +8,10 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.time.Duration;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects slow user code of one group. It reports machines and callbacks that do not return. If the
@@ -20,7 +21,7 @@ import java.util.Optional;
  */
 final class ApplicationWatch {
 
-  private static final LabelingLogger log = new LabelingLogger(ApplicationWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(ApplicationWatch.class);
 
   /** A call that takes longer than this is reported; a master that lags for longer hands over. */
   private static final long MAX_DELAY_NANOS = 1_000_000_000;
@@ -116,8 +117,8 @@ final class ApplicationWatch {
       isHandOverLogged = true;
       log.warn(
           "Group {}: a machine of this master hangs, so it hands over to node {}.",
-          options.id(),
-          successor);
+          parts.context().groupLabel(),
+          parts.context().labels().ofNode(successor));
     }
     // The next look repeats a hand-over that was refused.
     transfers.begin(successor, (ProposeCallback & LibraryCallback) result -> {});
@@ -130,7 +131,7 @@ final class ApplicationWatch {
       log.warn(
           "Group {}: the machines of this master lag by more than {} bytes of decided values, so it"
               + " hands over to another member.",
-          options.id(),
+          parts.context().groupLabel(),
           options.maxUnappliedBytes());
     }
   }
@@ -141,9 +142,11 @@ final class ApplicationWatch {
     if (blocked.isPresent() != isBlockLogged) {
       isBlockLogged = blocked.isPresent();
       if (isBlockLogged) {
-        log.warn("Group {}: {}.", options.id(), blocked.get());
+        log.warn("Group {}: {}.", parts.context().groupLabel(), blocked.get());
       } else {
-        log.info("Group {}: the blocked machine or callback has returned.", options.id());
+        log.info(
+            "Group {}: the blocked machine or callback has returned.",
+            parts.context().groupLabel());
       }
     }
   }

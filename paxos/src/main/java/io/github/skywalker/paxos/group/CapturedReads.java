@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.disk.SpillStore;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The reads of one group whose state is captured. They are answered one at a time. A read that
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * failure. Rule R7. Thread: any.
  */
 final class CapturedReads {
-  private static final LabelingLogger log = new LabelingLogger(CapturedReads.class);
+  private static final Logger log = LoggerFactory.getLogger(CapturedReads.class);
 
   /** A read with its captured state. */
   record Job(PendingRead read, Reading<?> reading) {
@@ -106,7 +107,7 @@ final class CapturedReads {
       log.warn(
           "Group {}: a query from a captured state still runs after its timeout, and further such"
               + " queries wait behind it. Ask for less, or raise GroupOptions.proposeTimeout.",
-          context.options().id());
+          context.groupLabel());
     }
     fail(read -> read.deadlineNanos - now <= 0 && !(read.isOfLibrary && read.equals(running)), why);
     synchronized (this) {

@@ -19,7 +19,7 @@ import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends chosen values to nodes that lack them: those that a replica holds in memory, and older ones
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any. The streams are guarded by this object.
  */
 public final class CatchUpServer {
-  private static final LabelingLogger log = new LabelingLogger(CatchUpServer.class);
+  private static final Logger log = LoggerFactory.getLogger(CatchUpServer.class);
 
   /** The most that a value adds to a message in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 8;
@@ -58,6 +60,7 @@ public final class CatchUpServer {
   private record Receiver(int group, int node) {}
 
   private final LogStore store;
+  private final Labels labels;
   private final PacedQueue pace;
   private final Network network;
   private final Flow flow;
@@ -68,8 +71,9 @@ public final class CatchUpServer {
 
   private int sweepAt = KEPT_STREAMS;
 
-  public CatchUpServer(LogStore store, PacedQueue pace, Network network) {
+  public CatchUpServer(LogStore store, PacedQueue pace, Network network, Labels labels) {
     this.store = store;
+    this.labels = labels;
     this.pace = pace;
     this.network = network;
     this.flow = network.flow();
@@ -168,9 +172,9 @@ public final class CatchUpServer {
     } catch (IOException failed) {
       log.warn(
           "Group {}: the instances from {} on, which node {} needs, cannot be read from the log.",
-          group.id(),
+          labels.ofGroup(group.id()),
           from,
-          to.node,
+          labels.ofNode(to.node),
           failed);
       return;
     }

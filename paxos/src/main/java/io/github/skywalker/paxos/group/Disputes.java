@@ -12,7 +12,6 @@ import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls of an operator for a group whose replicas disagree: describes the difference, and names
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any for the calls, which run on the group loop.
  */
 public final class Disputes {
-  private static final LabelingLogger log = new LabelingLogger(Disputes.class);
+  private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
   private final GroupContext context;
   private final LifeLoop life;
@@ -285,8 +286,8 @@ public final class Disputes {
             : evidence.like(node);
     log.warn(
         "Group {}: an operator has named the state of node {} as the right one.",
-        context.options().id(),
-        node);
+        context.groupLabel(),
+        context.labels().ofNode(node));
     life.step(
         new LifeEvent.DisputeLearned(
             new Decision(known.decision().round() + 1, node, instance, keepers, passed, digests),

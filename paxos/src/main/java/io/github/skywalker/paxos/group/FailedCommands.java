@@ -14,7 +14,6 @@ import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.WireText;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls of an operator for a group whose machine has failed: describes the command, and skips
@@ -36,7 +37,7 @@ public final class FailedCommands {
   /** A decision has no effect if another value is chosen first, such as a master entry. */
   private static final int ATTEMPTS = 5;
 
-  private static final LabelingLogger log = new LabelingLogger(FailedCommands.class);
+  private static final Logger log = LoggerFactory.getLogger(FailedCommands.class);
 
   private final GroupContext context;
   private final ReplicaParts parts;
@@ -306,7 +307,7 @@ public final class FailedCommands {
                   + instance
                   + " is skipped, by instance "
                   + skip.decidedAt();
-          log.warn("Group {}: {}.", parts.id(), done);
+          log.warn("Group {}: {}.", context.groupLabel(), done);
           end(Status.OK, done);
           return true;
         }

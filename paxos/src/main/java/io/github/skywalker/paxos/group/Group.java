@@ -213,7 +213,8 @@ public final class Group {
         clock,
         context.callbacks(),
         services.results(),
-        new ProposalWakeup(context.loop(), clock, () -> groupLoop().takeProposals()));
+        new ProposalWakeup(context.loop(), clock, () -> groupLoop().takeProposals()),
+        context.labels());
   }
 
   /** Gives the parts access to those that are created after them. */

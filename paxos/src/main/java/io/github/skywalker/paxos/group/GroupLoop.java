@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Applier;
@@ -17,7 +19,6 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -28,6 +29,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of one group: steps the group's replica, and carries out the result of each step.
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter {
 
-  private static final LabelingLogger log = new LabelingLogger(GroupLoop.class);
+  private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
 
   private final int node;
   private final GroupOptions options;
@@ -204,7 +207,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
             groupLog,
             loop,
             services.resources().loops().slowTasks(),
-            this::step);
+            this::step,
+            services.labels());
   }
 
   /** Makes the heartbeats tell when a replica that learns its values again votes. */
@@ -229,9 +233,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     log.info(
         "Group {}: all chosen values that the log had lost are learned again, up to instance {}."
             + " The group votes on node {} again.",
-        options.id(),
+        services.labels().ofGroup(options.id()),
         replica.chosenUpTo(),
-        node);
+        services.labels().ofNode(node));
     announce.run();
   }
 
@@ -369,9 +373,9 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
       MemoryAlarm.check(fault);
       log.error(
           "Group {}: the step for {} failed. The group halts on this node.",
-          options.id(),
+          services.labels().ofGroup(options.id()),
           event.getClass(),
-          fault);
+          printable(fault));
       if (event instanceof Event.Drop) {
         removal.completeExceptionally(fault); // The removal may not be on disk.
       }

@@ -27,7 +27,6 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.util.List;
@@ -35,6 +34,8 @@ import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens one group from the log and the checkpoints of the node. Values that are known to be chosen
@@ -58,7 +59,7 @@ public final class GroupOpener {
   /** Groups with the same founders share one object, which stays in the processor's cache. */
   private static final Interner<Membership> FOUNDERS = Interners.newWeakInterner();
 
-  private static final LabelingLogger log = new LabelingLogger(GroupOpener.class);
+  private static final Logger log = LoggerFactory.getLogger(GroupOpener.class);
 
   private final GroupOptions group;
   private final NodeOptions node;
@@ -201,7 +202,7 @@ public final class GroupOpener {
     } catch (DamagedException damaged) {
       log.warn(
           "Group {}: repeated request ids get no output from this node: {}",
-          group.id(),
+          services.labels().ofGroup(group.id()),
           damaged.getMessage());
     }
     outputs.delete();
@@ -296,7 +297,11 @@ public final class GroupOpener {
         new Progress(
             services.resources().world().clock(),
             (done, all) ->
-                log.info("Group {}: replayed {} of {} instances", group.id(), done, all));
+                log.info(
+                    "Group {}: replayed {} of {} instances",
+                    services.labels().ofGroup(group.id()),
+                    done,
+                    all));
     String found = store.damageOf(group.id());
     String damage = losses == null ? found : null;
     long hint = 0; // Stays 0 for a damaged log, whose newest records may be lost.
@@ -337,14 +342,17 @@ public final class GroupOpener {
       @Nullable String found, long hint, LostRecords losses, Replica replica, Group opened) {
     long from = replica.chosenUpTo() + 1;
     if (from > hint) {
-      log.error("Group {}: {} The lost records are not needed any more.", group.id(), found);
+      log.error(
+          "Group {}: {} The lost records are not needed any more.",
+          services.labels().ofGroup(group.id()),
+          services.labels().in(String.valueOf(found)));
       return;
     }
     log.error(
         "Group {}: {} All votes that may be lost were for chosen values. The group learns the"
             + " instances from {} to {} again, and then votes on this node.",
-        group.id(),
-        found,
+        services.labels().ofGroup(group.id()),
+        services.labels().in(String.valueOf(found)),
         from,
         hint);
     replica.learnAgain(hint);
@@ -499,7 +507,7 @@ public final class GroupOpener {
           "Group {}: a machine has executed up to instance {}, but the log lacks {} of these"
               + " instances. They are skipped without a comparison. If the files of the machine"
               + " are not from this data directory, stop the node and delete them.",
-          group.id(),
+          services.labels().ofGroup(group.id()),
           applied,
           missing);
     }

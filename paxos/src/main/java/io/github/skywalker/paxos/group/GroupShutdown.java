@@ -9,13 +9,14 @@ import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends a group on this node: halts, stops or removes it, and answers the requests that wait.
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 public final class GroupShutdown {
-  private static final LabelingLogger log = new LabelingLogger(GroupShutdown.class);
+  private static final Logger log = LoggerFactory.getLogger(GroupShutdown.class);
 
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -225,7 +226,7 @@ public final class GroupShutdown {
     } catch (UncheckedIOException unreadable) {
       log.warn(
           "Group {}: its outputs stay until newer ones displace them: {}",
-          parts.id(),
+          parts.context().groupLabel(),
           unreadable.toString());
     }
   }
@@ -237,7 +238,7 @@ public final class GroupShutdown {
       log.warn(
           "Group {}: its feed or its outputs cannot be written, so the next start may load a"
               + " checkpoint, and lack the outputs for repeated request ids: {}",
-          parts.id(),
+          parts.context().groupLabel(),
           failed.toString());
     }
   }

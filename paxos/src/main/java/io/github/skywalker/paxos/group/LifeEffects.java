@@ -7,9 +7,10 @@ import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the effects of the life of a replica. {@link RebuildSteps} does those that change its
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LifeEffects implements LifeEffect.Handler {
 
-  private static final LabelingLogger log = new LabelingLogger(LifeLoop.class);
+  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
   private final GroupContext context;
   private final int group;
@@ -101,10 +102,10 @@ final class LifeEffects implements LifeEffect.Handler {
         };
     log.error(
         "Group {} is rebuilt on node {} ({}): {}.{}",
-        group,
-        context.node(),
+        context.groupLabel(),
+        context.nodeLabel(),
         fault.cause(),
-        fault.detail(),
+        context.labels().in(fault.detail()),
         advice);
     context.observer().repairing(group, fault.cause(), fault.detail());
   }
@@ -112,20 +113,35 @@ final class LifeEffects implements LifeEffect.Handler {
   @Override
   public void repaired(LifeEffect.Repaired effect) {
     if (effect.hasOwnState()) {
-      log.warn("Group {} continues on node {}, from its own state.", group, context.node());
+      log.warn(
+          "Group {} continues on node {}, from its own state.",
+          context.groupLabel(),
+          context.nodeLabel());
     } else {
-      log.warn("Group {} is repaired on node {} ({}).", group, context.node(), effect.cause());
+      log.warn(
+          "Group {} is repaired on node {} ({}).",
+          context.groupLabel(),
+          context.nodeLabel(),
+          effect.cause());
     }
   }
 
   @Override
   public void warn(LifeEffect.Warn effect) {
-    log.error("Group {} on node {}: {}.", group, context.node(), effect.warning());
+    log.error(
+        "Group {} on node {}: {}.",
+        context.groupLabel(),
+        context.nodeLabel(),
+        context.labels().in(effect.warning()));
   }
 
   @Override
   public void tellListeners(LifeEffect.TellListeners effect) {
-    log.error("Group {} stops on node {}: {}.", group, context.node(), effect.reason());
+    log.error(
+        "Group {} stops on node {}: {}.",
+        context.groupLabel(),
+        context.nodeLabel(),
+        context.labels().in(effect.reason()));
     outcomes.tellHalted(effect.reason());
   }
 

@@ -3,13 +3,15 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads chosen values that follow the damaged part of a log. The group first learns the lost values
@@ -20,12 +22,13 @@ import java.util.function.Consumer;
  */
 final class LostValueReader {
 
-  private static final LabelingLogger log = new LabelingLogger(LostValueReader.class);
+  private static final Logger log = LoggerFactory.getLogger(LostValueReader.class);
 
   /** The size at which a piece ends. */
   private static final long MAX_PIECE_BYTES = 1 << 20;
 
   private final int group;
+  private final Labels labels;
   private final Replica replica;
   private final ReplicaLog groupLog;
   private final RunLoop loop;
@@ -54,8 +57,10 @@ final class LostValueReader {
       ReplicaLog groupLog,
       RunLoop loop,
       Executor background,
-      Consumer<Event> step) {
+      Consumer<Event> step,
+      Labels labels) {
     this.group = group;
+    this.labels = labels;
     this.losses = losses;
     this.replica = replica;
     this.groupLog = groupLog;
@@ -111,7 +116,7 @@ final class LostValueReader {
       losses.addDoubtful(instance);
       log.error(
           "Group {}: instance {} cannot be read from the log. It is learned from other nodes.",
-          group,
+          labels.ofGroup(group),
           instance,
           unreadable);
     }

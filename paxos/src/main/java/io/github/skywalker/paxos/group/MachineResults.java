@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
@@ -21,7 +23,7 @@ import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.ProcessShortage;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes the results of the user's machines to the callbacks of the proposals, and their failures
@@ -38,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MachineResults implements ApplyListener {
 
-  private static final LabelingLogger log = new LabelingLogger(MachineResults.class);
+  private static final Logger log = LoggerFactory.getLogger(MachineResults.class);
 
   private final GroupOptions options;
   private final ReplicaStatus status;
@@ -88,7 +92,8 @@ final class MachineResults implements ApplyListener {
     this.proposals = proposals;
     this.probe = services.probe();
     this.observer = services.resources().observer();
-    this.stateCapture = new StateCapture(options, services.peers().comparison(), status, life);
+    this.stateCapture =
+        new StateCapture(options, services.peers().comparison(), status, life, services.labels());
   }
 
   /** Notes that the group was stopped or removed. Thread: any. */
@@ -104,6 +109,11 @@ final class MachineResults implements ApplyListener {
   /** Thread: any. */
   boolean nodeLeaves() {
     return nodeLeaves;
+  }
+
+  @Override
+  public Labels labels() {
+    return services.labels();
   }
 
   @Override
@@ -250,7 +260,11 @@ final class MachineResults implements ApplyListener {
   private void noteFailure(long instance, @Nullable Throwable fault) {
     passOnAnswers();
     if (fault != null) {
-      log.error("Group {}: instance {} cannot be applied.", options.id(), instance, fault);
+      log.error(
+          "Group {}: instance {} cannot be applied.",
+          labels().ofGroup(options.id()),
+          instance,
+          printable(fault));
     }
   }
 
@@ -271,7 +285,7 @@ final class MachineResults implements ApplyListener {
     stateCapture.restored();
     log.info(
         "Group {}: the machines have loaded the checkpoint of instance {}.",
-        options.id(),
+        labels().ofGroup(options.id()),
         instance);
     probe.restored(options.id(), instance);
     observer.restored(options.id(), instance);

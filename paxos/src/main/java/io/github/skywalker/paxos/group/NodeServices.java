@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,10 @@ public record NodeServices(
 
   CatalogFacts facts() {
     return Objects.requireNonNull(catalog.get());
+  }
+
+  Labels labels() {
+    return resources.labels();
   }
 
   /** Returns whether all nodes answer surveys and requests for a state, as from format 4 on. */

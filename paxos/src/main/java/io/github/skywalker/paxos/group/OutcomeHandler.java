@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
@@ -22,7 +24,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the outcomes of a group's steps. Decided values go to the machines. Other outcomes go
@@ -40,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutcomeHandler implements Outcome.Handler {
 
-  private static final LabelingLogger log = new LabelingLogger(OutcomeHandler.class);
+  private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
 
   private static final String MASTER_LISTENER = "master listener";
 
@@ -241,8 +245,8 @@ final class OutcomeHandler implements Outcome.Handler {
       log.warn(
           "Group {}: node {} is no longer a member, and only follows the group. Version {} of the"
               + " membership is {}.",
-          options.id(),
-          node,
+          labels().ofGroup(options.id()),
+          labels().ofNode(node),
           membership.version(),
           membership.members());
     }
@@ -279,13 +283,13 @@ final class OutcomeHandler implements Outcome.Handler {
         "Group {}, instance {}: {} a different value than node {} has executed. Until node {} knows"
             + " that a majority of the members holds its value, it does not vote, lead or answer"
             + " linearizable reads in the group.",
-        options.id(),
+        labels().ofGroup(options.id()),
         outcome.instance(),
         outcome.node() == node
             ? "the local log or vote count shows"
-            : "node " + outcome.node() + " holds",
-        node,
-        node);
+            : "node " + labels().ofNode(outcome.node()) + " holds",
+        labels().ofNode(node),
+        labels().ofNode(node));
     parts.announce().run(); // Tells the peers that this node does not vote.
     if (loader != null) {
       loader.noteDispute(outcome.instance());
@@ -300,10 +304,10 @@ final class OutcomeHandler implements Outcome.Handler {
             + " their data directories were put back to earlier copies, or are damaged. Replace"
             + " them by new nodes with new ids and empty data directories, with"
             + " \"skywalker replace-member\" or control().changeEverywhere.",
-        options.id(),
-        node,
+        labels().ofGroup(options.id()),
+        labels().ofNode(node),
         outcome.instance(),
-        outcome.outvoted());
+        labels().ofNodes(outcome.outvoted()));
     parts.announce().run(); // Tells the peers that this node votes again.
   }
 
@@ -315,19 +319,26 @@ final class OutcomeHandler implements Outcome.Handler {
             + " to an earlier copy. Node {} does not vote in that ballot. Replace node {} by a new"
             + " node with a new id and an empty data directory, with"
             + " \"skywalker replace-member\" or control().changeEverywhere.",
-        options.id(),
-        outcome.node(),
+        labels().ofGroup(options.id()),
+        labels().ofNode(outcome.node()),
         outcome.instance(),
-        node,
-        outcome.node());
+        labels().ofNode(node),
+        labels().ofNode(outcome.node()));
   }
 
   @Override
   public void halted(Outcome.Halted outcome) {
     if (results.nodeLeaves()) {
-      log.debug("Group {} halts because node {} halts.", options.id(), node);
+      log.debug(
+          "Group {} halts because node {} halts.",
+          labels().ofGroup(options.id()),
+          labels().ofNode(node));
     } else {
-      log.error("Group {} halts on node {}: {}.", options.id(), node, outcome.reason());
+      log.error(
+          "Group {} halts on node {}: {}.",
+          labels().ofGroup(options.id()),
+          labels().ofNode(node),
+          labels().in(outcome.reason()));
     }
     parts.announce().run(); // Tells the peers that the group has ended on this node.
     parts.reads().end(Status.HALTED, outcome.reason());
@@ -346,9 +357,9 @@ final class OutcomeHandler implements Outcome.Handler {
     log.error(
         "Group {} only learns and serves reads on node {}, and does not vote: {} Other groups and"
             + " nodes are not affected.",
-        options.id(),
-        node,
-        why);
+        labels().ofGroup(options.id()),
+        labels().ofNode(node),
+        labels().in(why));
     parts.announce().run(); // Tells the peers that this node does not vote.
     tellHalted(why);
   }
@@ -357,7 +368,7 @@ final class OutcomeHandler implements Outcome.Handler {
     tell(
         "group listener",
         options.groupListeners(),
-        listener -> listener.halted(options.id(), parts.context().labels().in(reason)));
+        listener -> listener.halted(options.id(), labels().in(reason)));
   }
 
   /** Calls the listeners of one kind: those of users after all earlier values are applied. */
@@ -381,7 +392,11 @@ final class OutcomeHandler implements Outcome.Handler {
       news.accept(listener);
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
-      log.error("A {} of group {} failed.", kind, options.id(), fault);
+      log.error("A {} of group {} failed.", kind, labels().ofGroup(options.id()), printable(fault));
     }
+  }
+
+  private Labels labels() {
+    return parts.context().labels();
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -25,7 +26,7 @@ import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.Interrupts;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RoomWaiters;
@@ -38,6 +39,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The proposals of users in one group: a queue that the group loop takes them from, and the
@@ -48,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposals {
 
-  private static final LabelingLogger log = new LabelingLogger(Proposals.class);
+  private static final Logger log = LoggerFactory.getLogger(Proposals.class);
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
@@ -69,6 +72,7 @@ public final class Proposals {
   }
 
   private final GroupOptions options;
+  private final Labels labels;
   private final Clock clock;
   private final Executor executor;
   private final Callbacks callbacks;
@@ -103,8 +107,10 @@ public final class Proposals {
       Clock clock,
       Executor callbacks,
       ResultCounter results,
-      ProposalWakeup wakeup) {
+      ProposalWakeup wakeup,
+      Labels labels) {
     this.options = options;
+    this.labels = labels;
     this.check = check;
     this.clock = clock;
     this.executor = callbacks;
@@ -538,7 +544,10 @@ public final class Proposals {
       callback.done(HeldOutputs.read(result));
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
-      log.error("A callback of a proposal in group {} failed.", options.id(), fault);
+      log.error(
+          "A callback of a proposal in group {} failed.",
+          labels.ofGroup(options.id()),
+          printable(fault));
     }
     interrupts.clear();
   }

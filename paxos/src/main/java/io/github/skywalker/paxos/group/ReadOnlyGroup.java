@@ -66,6 +66,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return options.id();
   }
 
+  /** The group in a log line. */
+  public String label() {
+    return labels.ofGroup(id());
+  }
+
   /** The state of the core after its last step, with the released phase of {@link #life}. */
   public GroupView view() {
     return status.viewForUsers();

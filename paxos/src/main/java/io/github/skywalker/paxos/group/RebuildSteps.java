@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Applier.MachineSet;
@@ -19,7 +21,6 @@ import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -27,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the steps of a rebuild on the disk and the machines, and reports their results to the
@@ -38,7 +41,7 @@ final class RebuildSteps {
 
   private static final long STORE_PAUSE_NANOS = 10_000_000_000L;
 
-  private static final LabelingLogger log = new LabelingLogger(LifeLoop.class);
+  private static final Logger log = LoggerFactory.getLogger(LifeLoop.class);
 
   private final GroupContext context;
   private final int group;
@@ -122,7 +125,9 @@ final class RebuildSteps {
                 }
               } catch (IOException failed) {
                 log.warn(
-                    "Group {}: its dispute cannot be stored yet: {}", group, failed.toString());
+                    "Group {}: its dispute cannot be stored yet: {}",
+                    context.groupLabel(),
+                    failed.toString());
                 if (!now.hasEnded()) {
                   context
                       .loop()
@@ -274,7 +279,11 @@ final class RebuildSteps {
               + ". Unless another member has the state, restore a backup");
     }
 
-    log.info("Group {}: the machines execute the instances {} to {}.", group, first, last);
+    log.info(
+        "Group {}: the machines execute the instances {} to {}.",
+        context.groupLabel(),
+        first,
+        last);
     services.peers().comparison().forget(group);
     services.probe().rebuilt(group);
     LifeEvent done = new LifeEvent.StepDone(task.ticket);
@@ -319,7 +328,10 @@ final class RebuildSteps {
               part.run();
             } catch (Exception | Error failed) {
               MemoryAlarm.check(failed);
-              log.error("Group {}: a step of its repair has failed.", group, failed);
+              log.error(
+                  "Group {}: a step of its repair has failed.",
+                  context.groupLabel(),
+                  printable(failed));
               end(failure.apply(ExceptionText.quote(failed)));
             }
           });

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.StateMachine;
@@ -9,13 +11,15 @@ import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Evidence;
 import io.github.skywalker.paxos.life.LifeEvent;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Captures the states of the machines of one group when a comparison with other nodes is due: after
@@ -25,9 +29,10 @@ import java.util.TreeSet;
  */
 final class StateCapture {
 
-  private static final LabelingLogger log = new LabelingLogger(StateCapture.class);
+  private static final Logger log = LoggerFactory.getLogger(StateCapture.class);
 
   private final GroupOptions options;
+  private final Labels labels;
   private final StateComparison comparison;
   private final ReplicaStatus status;
   private final LifeLoop life;
@@ -36,8 +41,13 @@ final class StateCapture {
   private boolean hasLoaded;
 
   StateCapture(
-      GroupOptions options, StateComparison comparison, ReplicaStatus status, LifeLoop life) {
+      GroupOptions options,
+      StateComparison comparison,
+      ReplicaStatus status,
+      LifeLoop life,
+      Labels labels) {
     this.options = options;
+    this.labels = labels;
     this.comparison = comparison;
     this.status = status;
     this.life = life;
@@ -65,10 +75,10 @@ final class StateCapture {
       log.warn(
           "Group {}: the state at instance {} could not be captured for a comparison with other"
               + " nodes. The next comparison is after {} instances.",
-          options.id(),
+          labels.ofGroup(options.id()),
           instance,
           options.digestInstances(),
-          fault);
+          printable(fault));
     }
   }
 

@@ -6,12 +6,13 @@ import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file with the {@link DisputeState} of a replica. Thread: one that may block. */
 final class StoredDispute {
-  private static final LabelingLogger log = new LabelingLogger(StoredDispute.class);
+  private static final Logger log = LoggerFactory.getLogger(StoredDispute.class);
 
   private StoredDispute() {}
 
@@ -29,7 +30,7 @@ final class StoredDispute {
     } catch (DamagedException | InvalidProtocolBufferException damaged) {
       log.warn(
           "Group {}: the record of its disputes is damaged, so its state counts as disputed: {}.",
-          kept.group(),
+          kept.label(),
           damaged.getMessage());
       return DisputeState.UNKNOWN;
     }

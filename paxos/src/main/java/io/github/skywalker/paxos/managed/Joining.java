@@ -26,7 +26,6 @@ import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -45,6 +44,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
@@ -88,7 +89,7 @@ final class Joining {
           + "). If the cluster is new, run"
           + " \"skywalker init\" once";
 
-  private static final LabelingLogger log = new LabelingLogger(Joining.class);
+  private static final Logger log = LoggerFactory.getLogger(Joining.class);
 
   /** The call of a node that belongs to a cluster. */
   private record Call(Address from, long nanos) {}
@@ -564,7 +565,7 @@ final class Joining {
       log.info(
           "Node {} waits for a node of its cluster, or for empty nodes at all join addresses: {}.",
           resources.options().self(),
-          reason);
+          resources.labels().in(reason));
     }
   }
 

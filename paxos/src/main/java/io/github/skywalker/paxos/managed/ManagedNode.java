@@ -93,7 +93,8 @@ public final class ManagedNode {
     CatalogLoading loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
 
-    Tasks tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
+    Tasks tasks =
+        new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon, resources.labels());
     MessageHolds holds = new MessageHolds(view, tasks, access);
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
     Couriers couriers = new Couriers(resources, view, access, holds, betweenGroups);

@@ -14,11 +14,12 @@ import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.TypeMachines;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the row of this node in the catalog up to date: its address, its zone, the versions of its
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Registration {
 
-  private static final LabelingLogger log = new LabelingLogger(Registration.class);
+  private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
   /** With more than this part of its limit of open files, a node takes no further replicas. */
   private static final double MOST_FILES = 0.9;

@@ -8,12 +8,13 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogNode.Departure;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.OptionNames;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The first step of the close of an ephemeral node: it waits until the cluster has taken its
@@ -25,7 +26,7 @@ final class SelfDrain {
   private static final long LOOK_NANOS = 20_000_000;
   private static final long REPORT_NANOS = 5_000_000_000L;
 
-  private static final LabelingLogger log = new LabelingLogger(SelfDrain.class);
+  private static final Logger log = LoggerFactory.getLogger(SelfDrain.class);
 
   private final ManagedOptions options;
   private final ClusterView view;

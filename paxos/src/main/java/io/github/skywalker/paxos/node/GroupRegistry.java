@@ -163,7 +163,7 @@ public final class GroupRegistry {
         resources.machines().of(group).requireNew();
         opened.add(opener(group).open(false));
       } else {
-        MachineLife.discard(group.id(), group.machines());
+        MachineLife.discard(group.id(), group.machines(), resources.labels());
       }
     }
     noteStoredGroups();
@@ -325,7 +325,10 @@ public final class GroupRegistry {
     try {
       requireOpenable(group.id());
     } catch (IOException refused) {
-      MachineLife.discard(group.id(), group.machines()); // The open group may have these options.
+      MachineLife.discard(
+          group.id(),
+          group.machines(),
+          resources.labels()); // The open group may have these options.
       return CompletableFuture.failedFuture(refused);
     }
     MachineLife life = resources.machines().of(group);

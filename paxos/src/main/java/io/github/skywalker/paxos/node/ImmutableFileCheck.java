@@ -6,13 +6,14 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.PacedQueue;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the immutable files of all groups in rounds, one at a time and within the budget, and
@@ -28,7 +29,7 @@ final class ImmutableFileCheck {
   /** The pause before the first round, so that a node that restarts often is checked too. */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private static final LabelingLogger log = new LabelingLogger(ImmutableFileCheck.class);
+  private static final Logger log = LoggerFactory.getLogger(ImmutableFileCheck.class);
 
   private record GroupScan(Group group, ImmutableFileScan scan) {}
 
@@ -104,7 +105,7 @@ final class ImmutableFileCheck {
     } catch (IOException failed) {
       log.warn(
           "Group {}: its immutable files cannot be verified. The next round tries again.",
-          next.group.id(),
+          next.group.readOnly().label(),
           failed);
       return false;
     }

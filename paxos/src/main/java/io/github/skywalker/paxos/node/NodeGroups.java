@@ -148,7 +148,8 @@ public final class NodeGroups {
         peers.clocks,
         peers.shortages,
         peers.heartbeats.roundTrips(),
-        new CatchUpServer(resources.storage().log(), peers.sending, peers.network),
+        new CatchUpServer(
+            resources.storage().log(), peers.sending, peers.network, resources.labels()),
         new CheckpointTransport(
             resources.options(), resources.world(), resources.loops(), peers.network),
         peers.comparison,

@@ -106,9 +106,10 @@ public final class NodeMonitors {
     this.log = resources.storage().log();
     this.backlogs = services.limits().backlogs();
     this.groups = groups;
-    this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
+    this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
     this.certificate =
-        new CertificateCheck(self, resources.address().tlsFiles().orElse(null), clock);
+        new CertificateCheck(
+            self, resources.address().tlsFiles().orElse(null), clock, resources.labels());
     ChangedGroups changes = resources.changes();
     Supplier<?> facts =
         () ->
@@ -128,7 +129,9 @@ public final class NodeMonitors {
             witnessLog::warning);
     this.withWarnings =
         changes.subscribe("warnings").withProgress().dependingOn(facts).list(this::hasWarning);
-    this.time = new TimeCheck(self, groups, changes, peers.steadyClock, peers.clocks, clock);
+    this.time =
+        new TimeCheck(
+            self, groups, changes, peers.steadyClock, peers.clocks, clock, resources.labels());
     this.replicas =
         new ReplicaCheck(
             self,
@@ -148,10 +151,10 @@ public final class NodeMonitors {
             replicas,
             this::warnings,
             peers.network);
-    this.warningLog = new WarningLog(replicas::warnings, clock);
+    this.warningLog = new WarningLog(replicas::warnings, clock, resources.labels());
     this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
-    this.service = new ServiceMonitor(health::findings, clock);
-    this.start = new StartProgress(health::findings, groups::size, clock);
+    this.service = new ServiceMonitor(health::findings, clock, resources.labels());
+    this.start = new StartProgress(health::findings, groups::size, clock, resources.labels());
     long settledAt = clock.nanos() + SETTLING_NANOS;
     boolean isStatic = resources.options().managed().isEmpty();
     this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;

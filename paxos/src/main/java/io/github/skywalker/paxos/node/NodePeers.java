@@ -85,7 +85,9 @@ public final class NodePeers {
     long lease = options.lease().toNanos();
     long learnPeriod = options.learnPeriod().toNanos();
     this.startCheck = new StartCheck(loops.ofHeartbeats(), clock);
-    this.exclusion = new OwnExclusion(options, storage.directory(), groups, loops.background());
+    this.exclusion =
+        new OwnExclusion(
+            options, storage.directory(), groups, loops.background(), resources.labels());
     this.steadyClock = new SteadyClock(clock);
     this.clocks = new WallClocks(steadyClock, storage::allowsTime);
     this.storedLease = new StoredLease(options, storage, clock);
@@ -110,7 +112,8 @@ public final class NodePeers {
               options.heartbeatPeriod().toNanos(),
               learnPeriod,
               resources.changes(),
-              open.readOnly());
+              open.readOnly(),
+              resources.labels());
       this.formatUpgrade =
           new FormatUpgrade(
               resources,
@@ -133,7 +136,8 @@ public final class NodePeers {
               loops.background(),
               clock,
               lease,
-              options.observer());
+              options.observer(),
+              resources.labels());
       LeaseTime counted =
           new LeaseTime(options.maxClockDriftPpm(), Clock.MIN_DETECTED_SUSPENSION_NANOS);
       this.heartbeats =

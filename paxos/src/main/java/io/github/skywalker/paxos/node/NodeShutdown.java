@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.node;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.group.Group;
@@ -7,7 +9,6 @@ import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.StuckThreads;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes a node. {@link #begin} closes its stages, one after the other. {@link #await} waits for
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeShutdown {
 
-  private static final LabelingLogger log = new LabelingLogger(NodeShutdown.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
 
   /** The time for the remaining steps after the node has ceased to wait for application code. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -129,7 +132,7 @@ public final class NodeShutdown {
               .whenComplete(
                   (nothing, failed) -> {
                     if (failed != null) {
-                      log.error("Closing node {} failed.", node, failed);
+                      log.error("Closing node {} failed.", node, printable(failed));
                     }
                     stopped.complete(null);
                   });

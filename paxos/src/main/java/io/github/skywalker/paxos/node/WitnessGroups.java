@@ -14,7 +14,6 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.WitnessGroup;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the static groups of a witness: those in its log, and those that its peers report. It is a
@@ -33,7 +34,7 @@ import java.util.TreeMap;
 final class WitnessGroups {
 
   private static final int FORMAT = 4;
-  private static final LabelingLogger log = new LabelingLogger(WitnessGroups.class);
+  private static final Logger log = LoggerFactory.getLogger(WitnessGroups.class);
 
   private final NodeResources resources;
   private final PeerGroups peers;
@@ -121,7 +122,10 @@ final class WitnessGroups {
                       .exceptionally(
                           failed -> {
                             if (!registry.isClosed()) {
-                              log.error("This witness cannot open group {}.", id, failed);
+                              log.error(
+                                  "This witness cannot open group {}.",
+                                  resources.labels().ofGroup(id),
+                                  failed);
                             }
                             return null;
                           });

@@ -153,7 +153,12 @@ public final class Names {
   static Throwable in(Throwable failure, Node node) {
     ControlResult refusal = ControlResult.ofFailure(failure);
     String detail = refusal.detail();
-    String labeled = LayoutRows.catalogOf(node).map(all -> all.withNames(detail)).orElse(detail);
+    String labeled = in(detail, node);
     return labeled.equals(detail) ? failure : new NodeException(refusal.status(), labeled);
+  }
+
+  /** Returns a text with the names and addresses that a node knows. */
+  static String in(String text, Node node) {
+    return LayoutRows.catalogOf(node).map(all -> all.withNames(text)).orElse(text);
   }
 }

@@ -7,7 +7,6 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An operation with valid arguments.
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record Request(Operation operation, List<String> arguments, int node) {
 
-  private static final LabelingLogger log = new LabelingLogger(Request.class);
+  private static final Logger log = LoggerFactory.getLogger(Request.class);
 
   /**
    * Checks the arguments.
@@ -109,14 +110,16 @@ public record Request(Operation operation, List<String> arguments, int node) {
       return rows;
     }
     return rows.whenComplete(
-        (done, failure) ->
-            log.info(
-                "Node {}: an operator has requested \"{}\": {}",
-                host.self().nodeId(),
-                String.join(" ", operation.name(), Names.words(this, host)).strip(),
-                failure != null
-                    ? reason(failure)
-                    : done.stream().allMatch(Operation::isOk) ? "done" : "refused"));
+        (done, failure) -> {
+          String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
+          log.info(
+              "Node {}: an operator has requested \"{}\": {}",
+              Names.in(Integer.toString(host.self().nodeId()), host),
+              Names.in(line, host),
+              failure != null
+                  ? Names.in(reason(failure), host)
+                  : done.stream().allMatch(Operation::isOk) ? "done" : "refused");
+        });
   }
 
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */

@@ -31,6 +31,16 @@ public record GroupContext(
     Labels labels,
     Runnable progressed) {
 
+  /** The group in a log line. */
+  public String groupLabel() {
+    return labels.ofGroup(options.id());
+  }
+
+  /** This node in a log line. */
+  public String nodeLabel() {
+    return labels.ofNode(node);
+  }
+
   /** Whether this replica has no state machines, because it belongs to a witness. */
   public boolean isWitness() {
     return NoMachine.isIn(options);

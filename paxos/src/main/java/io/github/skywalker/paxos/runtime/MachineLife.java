@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.runtime;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.collect.Lists;
 import com.google.common.collect.MapMaker;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,13 +16,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The machines of one replica, from the moment at which the node takes them until they are closed.
  * Thread: any.
  */
 public final class MachineLife {
-  private static final LabelingLogger log = new LabelingLogger(MachineLife.class);
+  private static final Logger log = LoggerFactory.getLogger(MachineLife.class);
 
   /** The machines that any node in this JVM has taken, compared by identity. */
   private static final Set<CloseableMachine> taken =
@@ -29,6 +33,7 @@ public final class MachineLife {
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private final int group;
+  private final Labels labels;
   private final List<CloseableMachine> own;
 
   /** The ids of the machines that belong to another replica. */
@@ -44,8 +49,9 @@ public final class MachineLife {
   private boolean isAnnounced;
   private boolean isClosing;
 
-  MachineLife(int group, List<StateMachine> machines, Runnable onClose) {
+  MachineLife(int group, List<StateMachine> machines, Runnable onClose, Labels labels) {
     this.group = group;
+    this.labels = labels;
     this.onClose = onClose;
     List<CloseableMachine> own = new ArrayList<>();
     List<Integer> takenBefore = new ArrayList<>();
@@ -63,8 +69,8 @@ public final class MachineLife {
   }
 
   /** Closes the machines of a replica that will not be opened, unless a node has taken them. */
-  public static void discard(int group, List<StateMachine> machines) {
-    new MachineLife(group, machines, () -> {}).close();
+  public static void discard(int group, List<StateMachine> machines, Labels labels) {
+    new MachineLife(group, machines, () -> {}, labels).close();
   }
 
   /** Throws if a machine belongs to another replica, or is closed. */
@@ -109,9 +115,9 @@ public final class MachineLife {
         MemoryAlarm.check(fault);
         log.error(
             "Group {}: beforeClose of the machine {} has failed.",
-            group,
+            labels.ofGroup(group),
             machine.getClass().getName(),
-            fault);
+            printable(fault));
       }
     }
   }
@@ -146,9 +152,9 @@ public final class MachineLife {
         MemoryAlarm.check(fault);
         log.error(
             "Group {}: the machine {} has failed to close.",
-            group,
+            labels.ofGroup(group),
             machine.getClass().getName(),
-            fault);
+            printable(fault));
       }
       if (!wasInterrupted) {
         boolean unused = Thread.interrupted(); // Set by the machine; it would disturb later writes.

@@ -2,9 +2,10 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The messages of other nodes that a loop has not processed yet, bounded in bytes (Rule Q3).
@@ -18,7 +19,7 @@ public final class Mailbox {
   /** The approximate memory that a message uses in addition to its bytes. */
   public static final int MESSAGE_OVERHEAD_BYTES = 256;
 
-  private static final LabelingLogger log = new LabelingLogger(Mailbox.class);
+  private static final Logger log = LoggerFactory.getLogger(Mailbox.class);
 
   private final RunLoop loop;
   private final String name;

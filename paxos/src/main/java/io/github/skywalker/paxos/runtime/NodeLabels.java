@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.runtime;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +20,9 @@ public final class NodeLabels implements Labels {
     this.self = self;
   }
 
-  /** Called once by a managed node. The logger uses the labels until {@link #close}. */
+  /** Called once by a managed node. */
   public void use(Labels ofCatalog) {
     catalog = ofCatalog;
-    LabelingLogger.add(this);
-  }
-
-  void close() {
-    LabelingLogger.remove(this);
   }
 
   /** Whether the node is managed. */

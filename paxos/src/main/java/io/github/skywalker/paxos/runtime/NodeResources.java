@@ -10,9 +10,10 @@ import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The first stage of a node: its threads, its address, its data directory and its log. It knows
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class NodeResources {
 
-  private static final LabelingLogger log = new LabelingLogger(NodeResources.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeResources.class);
 
   private final NodeOptions options;
   private final NodeLabels labels;
@@ -37,7 +38,7 @@ public final class NodeResources {
   private final MachineShare machineShare;
   private final StoredResults storedResults;
   private final BlockCache eventBlocks = new BlockCache();
-  private final OpenMachines machines = new OpenMachines();
+  private final OpenMachines machines;
 
   /**
    * Starts the threads, binds the address, and opens the data directory.
@@ -50,6 +51,7 @@ public final class NodeResources {
     this.changes = new ChangedGroups(ofWork, world.clock()::nanos);
     this.options = options;
     this.labels = new NodeLabels(options.self());
+    this.machines = new OpenMachines(labels);
     this.world = world;
     this.loops = new Loops(world, options);
     this.observer = new CountingObserver(options.observer());
@@ -57,7 +59,7 @@ public final class NodeResources {
     BoundAddress bound = null;
     try {
       bound = world.bind(loops.ofNetwork(), options); // Binds before any file is written.
-      this.storage = NodeStorage.open(options, world, loops.background());
+      this.storage = NodeStorage.open(options, world, loops.background(), labels);
     } catch (IOException | RuntimeException | Error failed) {
       if (bound != null) {
         bound.close();
@@ -184,7 +186,6 @@ public final class NodeResources {
 
   /** Unlocks the data directory. No thread of the node may use it any more. */
   public void closeStorage() {
-    labels.close();
     try {
       storage.close();
     } catch (IOException failed) {

@@ -13,7 +13,7 @@ import io.github.skywalker.storage.disk.SpillFiles;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
 import java.io.Closeable;
@@ -23,6 +23,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node, and its log. A node that keeps its data in memory has a new data id
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeStorage implements Closeable {
 
-  private static final LabelingLogger log = new LabelingLogger(NodeStorage.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
 
   private final Disk disk;
   private final Path dataDirectory;
@@ -79,8 +81,8 @@ public final class NodeStorage implements Closeable {
   }
 
   /** Opens the data directory and reads the log, or creates both. */
-  public static NodeStorage open(NodeOptions options, World world, RunLoop background)
-      throws IOException {
+  public static NodeStorage open(
+      NodeOptions options, World world, RunLoop background, Labels labels) throws IOException {
     if (options.storage() == NodeOptions.Storage.MEMORY) {
       return new NodeStorage(
           options,
@@ -109,7 +111,8 @@ public final class NodeStorage implements Closeable {
           CheckpointCopies.open(
               world.disk(),
               options.dataDirectory(),
-              () -> directory.finalizedFormat() >= CheckpointCopies.FORMAT);
+              () -> directory.finalizedFormat() >= CheckpointCopies.FORMAT,
+              labels);
       LogStore store = openLog(options, world, directory, background);
       try {
         directory.noteLog();

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.util.Labels;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,17 @@ public final class OpenMachines {
   /** By the options of each replica, which are compared by identity. Guarded by this object. */
   private final Map<GroupOptions, MachineLife> lives = new LinkedHashMap<>();
 
+  private final Labels labels;
+
+  OpenMachines(Labels labels) {
+    this.labels = labels;
+  }
+
   /** Returns the life of the machines in some options. The first call takes the machines. */
   public synchronized MachineLife of(GroupOptions options) {
     return lives.computeIfAbsent(
-        options, first -> new MachineLife(options.id(), options.machines(), () -> forget(options)));
+        options,
+        first -> new MachineLife(options.id(), options.machines(), () -> forget(options), labels));
   }
 
   private synchronized void forget(GroupOptions options) {

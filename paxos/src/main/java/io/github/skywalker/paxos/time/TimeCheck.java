@@ -7,7 +7,7 @@ import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports a clock that has jumped, and groups whose time is ahead of the clocks: in the log, and as
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class TimeCheck {
 
-  private static final LabelingLogger log = new LabelingLogger(TimeCheck.class);
+  private static final Logger log = LoggerFactory.getLogger(TimeCheck.class);
 
   /** The time between two checks of the groups. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -35,6 +37,7 @@ public final class TimeCheck {
   private static final String RESET = "run \"skywalker reset-time\", or call control().resetTime";
 
   private final int self;
+  private final Labels labels;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final WorkList groupsAhead;
 
@@ -61,8 +64,10 @@ public final class TimeCheck {
       ChangedGroups changes,
       SteadyClock steady,
       WallClocks clocks,
-      Clock clock) {
+      Clock clock,
+      Labels labels) {
     this.self = self;
+    this.labels = labels;
     this.groups = groups;
     this.steady = steady;
     this.clocks = clocks;
@@ -80,9 +85,9 @@ public final class TimeCheck {
     steady.advance(clocks);
     Optional<Health.Problem> jump = jump();
     if (jump.isPresent() && !hasJumped) {
-      log.error("Node {}: {}.", self, jump.get());
+      log.error("Node {}: {}.", labels.ofNode(self), labels.in(jump.get().toString()));
     } else if (jump.isEmpty() && hasJumped) {
-      log.warn("Node {}: the time of groups follows the clock again.", self);
+      log.warn("Node {}: the time of groups follows the clock again.", labels.ofNode(self));
     }
     hasJumped = jump.isPresent();
   }
@@ -100,7 +105,7 @@ public final class TimeCheck {
     Optional<Health.Problem> ahead = ahead();
     Set<Integer> ids = ahead.<Set<Integer>>map(Health.Problem::groups).orElse(Set.of());
     if (ahead.isPresent() && (!logged.containsAll(ids) || now - loggedAt >= REPETITION_NANOS)) {
-      log.error("Node {}, {}.", self, ahead.get());
+      log.error("Node {}, {}.", labels.ofNode(self), labels.in(ahead.get().toString()));
       loggedAt = now;
     }
     logged = ids;

@@ -9,11 +9,12 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out {@code ClusterControl.resetTime}. This node reads the clock and proposes the new
@@ -23,7 +24,7 @@ import java.util.function.IntSupplier;
  */
 public final class TimeReset {
 
-  private static final LabelingLogger log = new LabelingLogger(TimeReset.class);
+  private static final Logger log = LoggerFactory.getLogger(TimeReset.class);
 
   /** The first format in which a group can begin a new era. */
   private static final int FORMAT = 3;
@@ -90,7 +91,7 @@ public final class TimeReset {
             Timestamp.of(era + 1, wall),
             result -> {
               if (result.status() == Status.OK) {
-                log.warn("Group {}: {}.", group.id(), change);
+                log.warn("Group {}: {}.", group.readOnly().label(), change);
                 answer.complete(
                     new ProposeResult(
                         Status.OK, result.instance(), null, Optional.empty(), change));

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +48,7 @@ final class PeerDirectoryTest {
           () -> 0);
   private final Map<Integer, GroupMembers> open = new HashMap<>();
   private final PeerDirectory directory =
-      new PeerDirectory(member(3), new FakeNetwork(), FIRST, LONGEST, changes, open);
+      new PeerDirectory(member(3), new FakeNetwork(), FIRST, LONGEST, changes, open, Labels.NONE);
 
   private final GroupMembers group =
       new GroupMembers() {

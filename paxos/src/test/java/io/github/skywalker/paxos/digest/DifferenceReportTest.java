@@ -18,6 +18,7 @@ import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,8 @@ final class DifferenceReportTest {
           loop,
           loop,
           1_000,
-          NodeObserver.NONE);
+          NodeObserver.NONE,
+          Labels.NONE);
 
   @BeforeEach
   void captureLog() {

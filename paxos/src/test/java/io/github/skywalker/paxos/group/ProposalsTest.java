@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.ThreadLoop;
@@ -100,7 +101,8 @@ final class ProposalsTest {
             now::get,
             callbacks::add,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(new StillLoop(), now::get, () -> {}));
+            new ProposalWakeup(new StillLoop(), now::get, () -> {}),
+            Labels.NONE);
     List<ProposeResult> answers = new ArrayList<>();
     ProposeResult done = new ProposeResult(Status.OK, 1, null, Optional.empty(), "");
     for (int i = 0; i < 10; i++) { // Ten proposals in each period, of which one is answered.
@@ -129,7 +131,8 @@ final class ProposalsTest {
             System::nanoTime,
             Runnable::run,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}));
+            new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}),
+            Labels.NONE);
     List<Status> answers = new ArrayList<>();
     Runnable propose =
         () ->
@@ -161,7 +164,8 @@ final class ProposalsTest {
               System::nanoTime,
               tasks::add,
               new ResultCounter(NodeObserver.NONE),
-              new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}));
+              new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}),
+              Labels.NONE);
     }
 
     Caller propose(ProposeCallback callback) {
@@ -261,7 +265,8 @@ final class ProposalsTest {
             System::nanoTime,
             loop,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(loop, System::nanoTime, drain));
+            new ProposalWakeup(loop, System::nanoTime, drain),
+            Labels.NONE);
 
     AtomicInteger refused = new AtomicInteger();
     CountDownLatch left = new CountDownLatch(USERS * EACH);

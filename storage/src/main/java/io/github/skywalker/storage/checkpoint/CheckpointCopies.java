@@ -4,7 +4,7 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,6 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file in which the small checkpoints of all groups share their syncs. It has a copy of at most
@@ -53,7 +55,7 @@ public final class CheckpointCopies {
 
   private static final int MAX_RECORD_BYTES = 16 * CheckpointCopy.MAX_BYTES;
 
-  private static final LabelingLogger log = new LabelingLogger(CheckpointCopies.class);
+  private static final Logger log = LoggerFactory.getLogger(CheckpointCopies.class);
 
   private record Position(long instance, long offset, int length) {}
 
@@ -75,6 +77,7 @@ public final class CheckpointCopies {
   }
 
   private final Disk disk;
+  final Labels labels;
   private final Path dataDirectory;
   private final Path path;
   private final BooleanSupplier isAllowed;
@@ -90,8 +93,10 @@ public final class CheckpointCopies {
   /** Whether a write has failed, so that the disk may have another header or file name. */
   private volatile boolean isUncertain;
 
-  private CheckpointCopies(Disk disk, Path dataDirectory, BooleanSupplier isAllowed) {
+  private CheckpointCopies(
+      Disk disk, Path dataDirectory, BooleanSupplier isAllowed, Labels labels) {
     this.disk = disk;
+    this.labels = labels;
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.path = this.dataDirectory.resolve(FILE);
     this.isAllowed = isAllowed;
@@ -99,7 +104,7 @@ public final class CheckpointCopies {
 
   /** Returns an instance for a directory that has no copies and gets none, such as a backup. */
   static CheckpointCopies none(Disk disk, Path directory) {
-    return new CheckpointCopies(disk, directory, () -> false);
+    return new CheckpointCopies(disk, directory, () -> false, Labels.NONE);
   }
 
   /**
@@ -107,9 +112,9 @@ public final class CheckpointCopies {
    *
    * @param isAllowed returns whether the data directory has reached {@link #FORMAT}
    */
-  public static CheckpointCopies open(Disk disk, Path dataDirectory, BooleanSupplier isAllowed)
-      throws IOException {
-    CheckpointCopies copies = new CheckpointCopies(disk, dataDirectory, isAllowed);
+  public static CheckpointCopies open(
+      Disk disk, Path dataDirectory, BooleanSupplier isAllowed, Labels labels) throws IOException {
+    CheckpointCopies copies = new CheckpointCopies(disk, dataDirectory, isAllowed, labels);
     copies.deleteTemporaryFile();
     if (!copies.load()) {
       for (int group : GroupCheckpoints.groups(disk, dataDirectory)) {

@@ -6,7 +6,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.SmallLists;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +20,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of one group on disk, each in a directory {@code
@@ -45,7 +47,7 @@ public final class GroupCheckpoints {
   private static final String EMPTIED = "emptied";
   private static final String MACHINE = "machine-";
 
-  private static final LabelingLogger log = new LabelingLogger(GroupCheckpoints.class);
+  private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
 
   private final Disk disk;
   private final Path dataDirectory;
@@ -221,6 +223,16 @@ public final class GroupCheckpoints {
   /** Returns the id of the group. */
   public int group() {
     return group;
+  }
+
+  /** The labels that the node of these checkpoints knows. */
+  public Labels labels() {
+    return copies.labels;
+  }
+
+  /** The group in a log line. */
+  public String label() {
+    return labels().ofGroup(group);
   }
 
   Disk disk() {
@@ -408,7 +420,7 @@ public final class GroupCheckpoints {
               .mapToLong(entry -> entry.item().size())
               .sum();
     } catch (DamagedException damaged) {
-      log.warn("Group {}: {}.", group, damaged.getMessage());
+      log.warn("Group {}: {}.", label(), damaged.getMessage());
       return manifest.totalBytes();
     }
   }
@@ -671,7 +683,7 @@ public final class GroupCheckpoints {
     } catch (IOException failed) {
       log.warn(
           "Group {}: cannot delete an incomplete checkpoint. The next start deletes it.",
-          group,
+          label(),
           failed);
     }
   }

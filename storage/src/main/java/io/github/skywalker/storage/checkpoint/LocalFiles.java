@@ -2,17 +2,18 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the immutable files that a transfer need not fetch. Rule C11. */
 final class LocalFiles {
 
-  private static final LabelingLogger log = new LabelingLogger(LocalFiles.class);
+  private static final Logger log = LoggerFactory.getLogger(LocalFiles.class);
 
   private LocalFiles() {}
 
@@ -32,7 +33,7 @@ final class LocalFiles {
         log.info(
             "Group {}: a transfer uses no files of the checkpoint of instance {}, which is damaged"
                 + " or was deleted: {}.",
-            checkpoints.group(),
+            checkpoints.label(),
             instance,
             unusable.getMessage());
       }

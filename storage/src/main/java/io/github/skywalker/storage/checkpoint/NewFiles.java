@@ -6,7 +6,6 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -19,6 +18,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Syncs and describes the files of a checkpoint that this node has written. An immutable file keeps
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewFiles {
 
-  private static final LabelingLogger log = new LabelingLogger(NewFiles.class);
+  private static final Logger log = LoggerFactory.getLogger(NewFiles.class);
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;
@@ -112,7 +113,7 @@ final class NewFiles {
         log.warn(
             "Group {}: all files of the new checkpoint are read, because the previous one is"
                 + " damaged: {}.",
-            checkpoints.group(),
+            checkpoints.label(),
             damaged.getMessage());
       }
     }

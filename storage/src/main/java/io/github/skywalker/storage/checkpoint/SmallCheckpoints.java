@@ -3,11 +3,12 @@ package io.github.skywalker.storage.checkpoint;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes and restores the checkpoints of one group that are durable through {@link
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: as for {@link GroupCheckpoints}.
  */
 public final class SmallCheckpoints {
-  private static final LabelingLogger log = new LabelingLogger(SmallCheckpoints.class);
+  private static final Logger log = LoggerFactory.getLogger(SmallCheckpoints.class);
 
   /** A checkpoint whose copy waits for a sync. */
   public interface Unsealed {
@@ -83,7 +84,7 @@ public final class SmallCheckpoints {
     long instance = copy.manifest().instance();
     Path sealed = checkpoints.sealedDirectory(instance);
     if (!copy.isIn(disk, sealed)) {
-      log.debug("Group {}: {} is restored from its copy.", checkpoints.group(), sealed);
+      log.debug("Group {}: {} is restored from its copy.", checkpoints.label(), sealed);
       Path taking = begin(instance, List.of());
       for (String name : copy.files().keySet()) {
         copy.write(disk, taking, name);

@@ -7,7 +7,6 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A checkpoint that is being received from another node, in a directory of its own. The manifest
@@ -44,7 +45,7 @@ public final class StagedCheckpoint {
   /** The file name of the manifest until the checkpoint is complete. */
   private static final String WANTED = "wanted";
 
-  private static final LabelingLogger log = new LabelingLogger(StagedCheckpoint.class);
+  private static final Logger log = LoggerFactory.getLogger(StagedCheckpoint.class);
 
   private final GroupCheckpoints checkpoints;
   private final GroupCheckpoints local;
@@ -373,7 +374,7 @@ public final class StagedCheckpoint {
     try {
       wanted = ImmutableFiles.read(disk, directory, requireNonNull(manifest)).values();
     } catch (DamagedException damaged) { // A crash may have lost a part of the list.
-      log.info("Group {}: all files are fetched: {}.", checkpoints.group(), damaged.getMessage());
+      log.info("Group {}: all files are fetched: {}.", checkpoints.label(), damaged.getMessage());
       return;
     }
     Map<String, Path> present = LocalFiles.of(local);

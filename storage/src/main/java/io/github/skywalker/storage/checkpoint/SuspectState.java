@@ -2,9 +2,10 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last checkpoint of a state that a repair has replaced, in the directory {@code suspect} of
@@ -17,7 +18,7 @@ public final class SuspectState {
 
   static final String DIRECTORY = "suspect";
 
-  private static final LabelingLogger log = new LabelingLogger(SuspectState.class);
+  private static final Logger log = LoggerFactory.getLogger(SuspectState.class);
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;
@@ -55,7 +56,7 @@ public final class SuspectState {
         log.warn(
             "Group {}: the checkpoint of instance {} is kept in {}. Inspect it, and then delete"
                 + " it.",
-            checkpoints.group(),
+            checkpoints.label(),
             instance,
             place());
         return;
@@ -63,9 +64,9 @@ public final class SuspectState {
       delete();
       log.warn(
           "Group {}: its state is not kept, because the disk has no hard links.",
-          checkpoints.group());
+          checkpoints.label());
     } catch (IOException failed) {
-      log.warn("Group {}: its state cannot be kept in {}.", checkpoints.group(), place(), failed);
+      log.warn("Group {}: its state cannot be kept in {}.", checkpoints.label(), place(), failed);
     }
   }
 

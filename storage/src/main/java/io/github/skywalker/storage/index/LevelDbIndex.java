@@ -3,7 +3,6 @@ package io.github.skywalker.storage.index;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -27,6 +26,8 @@ import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.WriteBatch;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A segment index in LevelDB. Writes are not synced. After the first error, the index refuses all
@@ -52,7 +53,7 @@ public final class LevelDbIndex implements SegmentIndex {
   /** The disk space that LevelDB may use during a write, for its log, tables and manifest. */
   static final long MIN_RESERVE_BYTES = 32 << 20;
 
-  private static final LabelingLogger log = new LabelingLogger(LevelDbIndex.class);
+  private static final Logger log = LoggerFactory.getLogger(LevelDbIndex.class);
 
   /** The files that the Java port has open while it starts. */
   private static final int START_DESCRIPTORS = 8;

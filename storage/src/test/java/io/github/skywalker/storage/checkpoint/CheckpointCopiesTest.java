@@ -14,6 +14,7 @@ import io.github.skywalker.storage.checkpoint.SmallCheckpoints.Unsealed;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class CheckpointCopiesTest {
 
   private void start() throws IOException {
     groups.clear();
-    copies = CheckpointCopies.open(disk, data, () -> true);
+    copies = CheckpointCopies.open(disk, data, () -> true, Labels.NONE);
   }
 
   private GroupCheckpoints group(int id) throws IOException {
@@ -339,7 +340,7 @@ final class CheckpointCopiesTest {
     stateBytes = CheckpointCopy.MAX_BYTES;
     assertNull(queue(2, 1, name -> false));
     stateBytes = 1;
-    copies = CheckpointCopies.open(disk, DATA, () -> false);
+    copies = CheckpointCopies.open(disk, DATA, () -> false, Labels.NONE);
     assertNull(queue(3, 1, name -> false));
     assertFalse(disk.exists(FILE));
 

@@ -14,13 +14,14 @@ import io.github.skywalker.paxos.managed.messages.MessageCalls;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link Courier} for each target of each group that this node leads, while it has work.
@@ -35,7 +36,7 @@ public final class Couriers {
   private static final int BACKLOG_PARTS = 4;
 
   private static final long MIN_BUDGET_BYTES = 4 << 20;
-  private static final LabelingLogger log = new LabelingLogger(Couriers.class);
+  private static final Logger log = LoggerFactory.getLogger(Couriers.class);
 
   private final RunLoop loop;
   private final Clock clock;
@@ -223,9 +224,9 @@ public final class Couriers {
           hasWarned = true;
           log.warn(
               "Group {}: its messages to \"{}\" wait: {}",
-              group.id(),
+              view.labels().ofGroup(group.id()),
               target.replaceAll("\\p{Cc}", "?"),
-              ControlResult.ofFailure(failure).detail());
+              view.labels().in(ControlResult.ofFailure(failure).detail()));
         }
         loop.at(now + RETRY_NANOS, this::step);
       }

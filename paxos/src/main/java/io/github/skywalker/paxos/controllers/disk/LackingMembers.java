@@ -7,12 +7,13 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file in which a witness keeps the full members that lack its deleted values, so that its
@@ -21,7 +22,7 @@ import java.util.function.IntPredicate;
  * <p>Thread: heartbeat loop, unless a method says otherwise.
  */
 final class LackingMembers {
-  private static final LabelingLogger log = new LabelingLogger(LackingMembers.class);
+  private static final Logger log = LoggerFactory.getLogger(LackingMembers.class);
   private static final String FILE = "lacking";
 
   private final Disk disk;

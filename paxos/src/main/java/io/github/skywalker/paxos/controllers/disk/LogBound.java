@@ -10,12 +10,14 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogStore.OldValues;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the log of a node without {@link NodeOptions#maxLogBytes} in proportion to its state. The
@@ -30,9 +32,10 @@ final class LogBound {
   /** The pause before groups are asked again. After a start, the groups open in this time. */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
-  private static final LabelingLogger log = new LabelingLogger(LogBound.class);
+  private static final Logger log = LoggerFactory.getLogger(LogBound.class);
 
   private final NodeOptions options;
+  private final Labels labels;
   private final LogStore store;
   private final Loops loops;
   private final Clock clock;
@@ -56,6 +59,7 @@ final class LogBound {
   LogBound(
       NodeResources resources, Map<Integer, Group> groups, CheckpointTurns turns, Probe probe) {
     this.options = resources.options();
+    this.labels = resources.labels();
     this.store = resources.storage().log();
     this.loops = resources.loops();
     this.clock = resources.clock();
@@ -116,7 +120,7 @@ final class LogBound {
           "Group {} keeps its whole log, because a machine has no checkpoints. That holds for {}"
               + " groups with old values. The log of this node has {} MiB, and each start reads"
               + " and executes it. Implement StateMachine.checkpoint.",
-          unable.get(0),
+          labels.ofGroup(unable.get(0)),
           unable.size(),
           store.usedBytes() >> 20);
     }

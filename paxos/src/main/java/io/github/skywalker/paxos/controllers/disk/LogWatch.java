@@ -7,10 +7,11 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects a disk that is nearly full or does not answer. While the log takes no writes, the groups
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogWatch {
 
-  private static final LabelingLogger log = new LabelingLogger(LogWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(LogWatch.class);
 
   /** The pause between two checks. */
   public static final long PERIOD_NANOS = 250_000_000;

@@ -28,7 +28,6 @@ import io.github.skywalker.paxos.space.UsageSums;
 import io.github.skywalker.paxos.space.VolumePlan;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +36,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Measures the disk and the groups of a node for its {@link VolumePlan}, and carries out the orders
@@ -50,7 +51,7 @@ public final class VolumeKeeper {
   /** The pause after a review, as a multiple of its duration. */
   private static final int PAUSE_FACTOR = 4;
 
-  private static final LabelingLogger log = new LabelingLogger(VolumeKeeper.class);
+  private static final Logger log = LoggerFactory.getLogger(VolumeKeeper.class);
 
   /** The purposes of a measurement of a group. Each one needs more than the one before. */
   private enum Detail {

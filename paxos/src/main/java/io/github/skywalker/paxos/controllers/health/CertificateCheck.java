@@ -3,12 +3,14 @@ package io.github.skywalker.paxos.controllers.health;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns of a certificate that expires soon: in {@link Health}, and once a day in the log. Thread:
@@ -16,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CertificateCheck {
 
-  private static final LabelingLogger log = new LabelingLogger(CertificateCheck.class);
+  private static final Logger log = LoggerFactory.getLogger(CertificateCheck.class);
 
   private static final long REPETITION_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private final int self;
+  private final Labels labels;
   private final @Nullable TlsFiles files;
   private final Clock clock;
   private String logged = "";
@@ -31,8 +34,9 @@ public final class CertificateCheck {
    *
    * @param files null if the node does not use TLS
    */
-  public CertificateCheck(int self, @Nullable TlsFiles files, Clock clock) {
+  public CertificateCheck(int self, @Nullable TlsFiles files, Clock clock, Labels labels) {
     this.self = self;
+    this.labels = labels;
     this.files = files;
     this.clock = clock;
   }
@@ -42,7 +46,7 @@ public final class CertificateCheck {
     String warning = warning().orElse("");
     long now = clock.nanos();
     if (!warning.isEmpty() && (!warning.equals(logged) || now - loggedAt >= REPETITION_NANOS)) {
-      log.warn("Node {}: {}.", self, warning);
+      log.warn("Node {}: {}.", labels.ofNode(self), warning);
       loggedAt = now;
     }
     logged = warning;

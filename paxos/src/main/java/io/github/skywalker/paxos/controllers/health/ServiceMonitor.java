@@ -4,7 +4,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,6 +14,8 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs that groups have no master, with the reasons: one line for all groups. Short outages, such
@@ -39,9 +41,10 @@ public final class ServiceMonitor {
   /** The time between two checks while a group has no master. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final LabelingLogger log = new LabelingLogger(ServiceMonitor.class);
+  private static final Logger log = LoggerFactory.getLogger(ServiceMonitor.class);
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
+  private final Labels labels;
   private final Clock clock;
   private final long startedAt;
 
@@ -61,8 +64,10 @@ public final class ServiceMonitor {
    *
    * @param findings returns {@link HealthCheck#findings}
    */
-  public ServiceMonitor(Supplier<Map<Finding, SortedSet<Integer>>> findings, Clock clock) {
+  public ServiceMonitor(
+      Supplier<Map<Finding, SortedSet<Integer>>> findings, Clock clock, Labels labels) {
     this.findings = findings;
+    this.labels = labels;
     this.clock = clock;
     this.startedAt = clock.nanos();
   }
@@ -119,9 +124,9 @@ public final class ServiceMonitor {
             + " linearizable reads wait. {}";
     long seconds = TimeUnit.NANOSECONDS.toSeconds(now - outageSince);
     if (now - startedAt < START_NANOS) {
-      log.info(line, seconds, lasting.size(), problems);
+      log.info(line, seconds, lasting.size(), labels.in(problems.toString()));
     } else {
-      log.warn(line, seconds, lasting.size(), problems);
+      log.warn(line, seconds, lasting.size(), labels.in(problems.toString()));
     }
     warned = lasting;
     lastWarning = now;

@@ -1,13 +1,14 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Warns of a cluster that is too small, and of a node that is too large. Thread: one loop. */
 public final class SizeCheck {
-  private static final LabelingLogger log = new LabelingLogger(SizeCheck.class);
+  private static final Logger log = LoggerFactory.getLogger(SizeCheck.class);
 
   /** The most groups with which a node is known to recover quickly, without the catalog. */
   static final int RECOVERING_GROUPS = 10_000;

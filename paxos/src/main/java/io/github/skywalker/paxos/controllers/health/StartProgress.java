@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +10,8 @@ import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs the progress of a long start, until the node serves all its groups. Thread: monitor loop.
@@ -18,9 +20,10 @@ public final class StartProgress {
 
   static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final LabelingLogger log = new LabelingLogger(StartProgress.class);
+  private static final Logger log = LoggerFactory.getLogger(StartProgress.class);
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
+  private final Labels labels;
   private final IntSupplier openGroups;
   private final Clock clock;
   private final long startedAt;
@@ -34,8 +37,12 @@ public final class StartProgress {
    * @param findings returns {@link HealthCheck#findings}
    */
   public StartProgress(
-      Supplier<Map<Finding, SortedSet<Integer>>> findings, IntSupplier openGroups, Clock clock) {
+      Supplier<Map<Finding, SortedSet<Integer>>> findings,
+      IntSupplier openGroups,
+      Clock clock,
+      Labels labels) {
     this.findings = findings;
+    this.labels = labels;
     this.openGroups = openGroups;
     this.clock = clock;
     this.startedAt = clock.nanos();
@@ -68,7 +75,7 @@ public final class StartProgress {
         .ifPresent(
             state -> {
               lastState = state;
-              log.info("This node has been starting for {} s: {}", seconds, state);
+              log.info("This node has been starting for {} s: {}", seconds, labels.in(state));
             });
   }
 }

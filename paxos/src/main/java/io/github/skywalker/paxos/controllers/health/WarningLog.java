@@ -2,12 +2,14 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs each warning of {@link Health} once, when it has lasted for some seconds. Shorter ones are
@@ -17,16 +19,18 @@ public final class WarningLog {
 
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final LabelingLogger log = new LabelingLogger(WarningLog.class);
+  private static final Logger log = LoggerFactory.getLogger(WarningLog.class);
 
   private final Supplier<List<Health.Problem>> warnings;
+  private final Labels labels;
   private final Clock clock;
   private final Set<Health.Problem> logged = new HashSet<>();
   private List<Health.Problem> before = List.of();
   private long nextCheck;
 
-  public WarningLog(Supplier<List<Health.Problem>> warnings, Clock clock) {
+  public WarningLog(Supplier<List<Health.Problem>> warnings, Clock clock, Labels labels) {
     this.warnings = warnings;
+    this.labels = labels;
     this.clock = clock;
     this.nextCheck = clock.nanos();
   }
@@ -42,7 +46,7 @@ public final class WarningLog {
     logged.retainAll(present);
     for (Health.Problem warning : present) {
       if (before.contains(warning) && logged.add(warning)) {
-        log.warn("There is a lasting problem in {}.", warning);
+        log.warn("There is a lasting problem in {}.", labels.in(warning.toString()));
       }
     }
     before = present;

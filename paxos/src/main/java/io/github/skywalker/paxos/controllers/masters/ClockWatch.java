@@ -4,8 +4,9 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that the time of day on this node is wrong. While it is wrong, the node hands over the
@@ -15,7 +16,7 @@ import java.time.Duration;
  */
 public final class ClockWatch {
 
-  private static final LabelingLogger log = new LabelingLogger(ClockWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
 
   /**
    * The number of checks in a row that must agree before the result changes. After a suspension of

@@ -4,7 +4,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.LinkReport;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds cut links and slow nodes from the reports in heartbeats, and writes the report of this
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LinkWatch {
 
-  private static final LabelingLogger log = new LabelingLogger(LinkWatch.class);
+  private static final Logger log = LoggerFactory.getLogger(LinkWatch.class);
 
   /** A JVM is slow while its application starts. For this time, that causes no warning. */
   private static final long START_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -36,6 +38,7 @@ public final class LinkWatch {
   private static final int MAX_DOUBLINGS = 5;
 
   private final int self;
+  private final Labels labels;
   private final Heartbeats heartbeats;
   private final Network network;
   private final Clock clock;
@@ -63,8 +66,9 @@ public final class LinkWatch {
   private volatile Distances distances = Distances.NONE;
 
   /** Creates the watch of a node. */
-  public LinkWatch(int self, Heartbeats heartbeats, Network network, Clock clock) {
+  public LinkWatch(int self, Heartbeats heartbeats, Network network, Clock clock, Labels labels) {
     this.network = network;
+    this.labels = labels;
     this.self = self;
     this.heartbeats = heartbeats;
     this.clock = clock;
@@ -158,7 +162,9 @@ public final class LinkWatch {
       holdNanos = Math.min(longestHold, Math.max(shortestHold, 2 * holdNanos));
       hasWarned = false;
       if (isStarting) {
-        log.info("Node {} is slow after its start, and leads no groups until it is fast.", self);
+        log.info(
+            "Node {} is slow after its start, and leads no groups until it is fast.",
+            labels.ofNode(self));
       }
     }
     if (!hasWarned && !isStarting) {
@@ -168,8 +174,8 @@ public final class LinkWatch {
               + " usual for its answers. It hands over the groups that it leads, and gets none"
               + " until it has been fast for {} s. Check its processors, the pauses of its JVM, and"
               + " its network.",
-          self,
-          delays.keySet(),
+          labels.ofNode(self),
+          labels.ofNodes(delays.keySet()),
           Collections.min(delays.values()),
           TimeUnit.NANOSECONDS.toSeconds(holdNanos));
     }

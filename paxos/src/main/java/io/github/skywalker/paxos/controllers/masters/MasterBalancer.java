@@ -12,7 +12,7 @@ import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +28,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Spreads the masters of the groups evenly over the nodes. There is no coordinator: each node hands
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MasterBalancer {
 
-  private static final LabelingLogger log = new LabelingLogger(MasterBalancer.class);
+  private static final Logger log = LoggerFactory.getLogger(MasterBalancer.class);
 
   /** For how many lease times the same nodes must have been available. */
   private static final int STEADY_LEASES = 2;
@@ -72,6 +74,7 @@ public final class MasterBalancer {
       ReadOnlyGroup group, Ballot before, CompletableFuture<ProposeResult> answer, long deadline) {}
 
   private final int self;
+  private final Labels labels;
   private final int priority;
   private final Clock clock;
   private final Heartbeats heartbeats;
@@ -168,6 +171,7 @@ public final class MasterBalancer {
       HandOvers handOvers) {
     long leaseNanos = heartbeats.leaseNanos();
     this.self = resources.nodeId();
+    this.labels = resources.labels();
     this.priority = resources.options().masterPriority();
     this.clock = resources.clock();
     this.handOvers = handOvers;
@@ -359,7 +363,7 @@ public final class MasterBalancer {
     ProposeResult answer = move.answer.getNow(null);
     boolean isRefused = answer != null && answer.status() != Status.OK;
     if (isRefused || now - move.deadline >= 0) {
-      log.debug("Group {} was not handed over: {}", move.group.id(), answer);
+      log.debug("Group {} was not handed over: {}", labels.ofGroup(move.group.id()), answer);
       pauseFrom(now);
       return true;
     }
@@ -381,7 +385,7 @@ public final class MasterBalancer {
     if (begun > 0) {
       log.info(
           "Node {} hands over {} groups, because {}.",
-          self,
+          labels.ofNode(self),
           begun,
           links.isSelfSlow() ? "it is slow" : "other nodes reach more of their members");
     }

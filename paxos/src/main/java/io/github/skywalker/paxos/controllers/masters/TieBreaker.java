@@ -9,7 +9,7 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides on a witness which side of a cut link leads. Both sides have a majority with the witness,
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: heartbeat loop.
  */
 public final class TieBreaker {
-  private static final LabelingLogger log = new LabelingLogger(TieBreaker.class);
+  private static final Logger log = LoggerFactory.getLogger(TieBreaker.class);
 
   /** The most groups in one heartbeat. */
   private static final int MAX_GROUPS = 1024;
@@ -41,6 +43,7 @@ public final class TieBreaker {
   private record Request(Ballot ballot, long nanos) {}
 
   private final int self;
+  private final Labels labels;
   private final Clock clock;
   private final Heartbeats heartbeats;
   private final LinkWatch linkWatch;
@@ -65,6 +68,7 @@ public final class TieBreaker {
       Collection<ReadOnlyGroup> groups,
       Function<ReadOnlyGroup, List<Integer>> working) {
     this.self = resources.nodeId();
+    this.labels = resources.labels();
     this.clock = resources.clock();
     this.heartbeats = heartbeats;
     this.linkWatch = linkWatch;
@@ -112,8 +116,8 @@ public final class TieBreaker {
       log.warn(
           "This witness asks the nodes {} to give up their groups, because their links to other"
               + " full members are cut. The side of node {} serves until the cut ends.",
-          byMaster.keySet(),
-          side);
+          labels.ofNodes(byMaster.keySet()),
+          labels.ofNode(side));
     }
   }
 

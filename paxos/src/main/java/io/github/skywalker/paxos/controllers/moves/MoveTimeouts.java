@@ -6,7 +6,7 @@ import io.github.skywalker.paxos.managed.catalog.MovePosition;
 import io.github.skywalker.paxos.managed.placement.Setbacks;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Times the moves, from their last progress, while this node leads the catalog. A new master begins
@@ -29,7 +31,7 @@ final class MoveTimeouts implements Setbacks {
   /** A load that takes this many timeouts counts as hanging. */
   private static final int LOAD_TIMEOUTS = 10;
 
-  private static final LabelingLogger log = new LabelingLogger(MoveTimeouts.class);
+  private static final Logger log = LoggerFactory.getLogger(MoveTimeouts.class);
 
   /** The best positions of one move. A target that repeats its work makes no progress. */
   private static final class Progress {
@@ -79,10 +81,12 @@ final class MoveTimeouts implements Setbacks {
   }
 
   private final long timeoutNanos;
+  private final Labels labels;
   private final Map<Integer, Attempts> byGroup = new HashMap<>();
 
-  MoveTimeouts(Duration timeout) {
+  MoveTimeouts(Duration timeout, Labels labels) {
     this.timeoutNanos = timeout.toNanos();
+    this.labels = labels;
   }
 
   void clear() {
@@ -146,9 +150,9 @@ final class MoveTimeouts implements Setbacks {
           "Group {}: the move from node {} to node {} has made no progress for {} s, and is"
               + " cancelled. Look at the health of these nodes, or increase"
               + " ManagedOptions.moveTimeout.",
-          move.getGroup(),
-          move.getFrom(),
-          move.getTo(),
+          labels.ofGroup(move.getGroup()),
+          labels.ofNode(move.getFrom()),
+          labels.ofNode(move.getTo()),
           Duration.ofNanos(allowed).toSeconds());
     }
   }

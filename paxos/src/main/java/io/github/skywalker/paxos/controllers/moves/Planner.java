@@ -19,7 +19,6 @@ import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -29,13 +28,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts and cancels moves, while this node leads the catalog. Thread: management loop. */
 public final class Planner {
   /** The most moves in one command. */
   private static final int MAX_MOVES = 1_000;
 
-  private static final LabelingLogger log = new LabelingLogger(Planner.class);
+  private static final Logger log = LoggerFactory.getLogger(Planner.class);
 
   private final ClusterView view;
   private final CatalogMachine machine;
@@ -90,7 +91,7 @@ public final class Planner {
     this.tasks = tasks;
     this.catalog = catalog;
     this.failed = new FailedReplicas(options, view);
-    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
+    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout(), view.labels());
     this.pins = new Pins(options.managed().orElseThrow().pinTime());
     this.held = new HeldMoves(view);
     this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
@@ -185,8 +186,8 @@ public final class Planner {
         log.warn(
             "Group {} has not worked on node {} for ManagedOptions.replaceAfter, and avoids that"
                 + " node from now on.",
-            replica.getGroup(),
-            replica.getNode());
+            view.labels().ofGroup(replica.getGroup()),
+            view.labels().ofNode(replica.getNode()));
       }
     }
     if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
@@ -194,7 +195,7 @@ public final class Planner {
           "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
           plan.getStartedCount(),
           plan.getCancelledCount(),
-          plan.getRemovedNodesList());
+          view.labels().ofNodes(plan.getRemovedNodesList()));
     }
     tasks.run(
         Tasks.PLAN,

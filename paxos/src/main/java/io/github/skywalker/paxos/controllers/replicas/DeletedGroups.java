@@ -11,7 +11,6 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.DeletedGroupsFile;
 import io.github.skywalker.util.CheckedTasks;
-import io.github.skywalker.util.LabelingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a node forget the deleted groups whose removal it has finished: their marks in the log, and
@@ -34,7 +35,7 @@ final class DeletedGroups {
    */
   private static final long ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final LabelingLogger log = new LabelingLogger(DeletedGroups.class);
+  private static final Logger log = LoggerFactory.getLogger(DeletedGroups.class);
 
   private final NodeResources resources;
   private final Tasks tasks;

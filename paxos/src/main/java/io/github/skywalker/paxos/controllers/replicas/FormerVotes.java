@@ -12,12 +12,13 @@ import io.github.skywalker.proto.LoggedVotes;
 import io.github.skywalker.proto.Survey;
 import io.github.skywalker.proto.SurveyAnswer;
 import io.github.skywalker.proto.VotesWanted;
-import io.github.skywalker.util.LabelingLogger;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the votes in a group that is being recovered from all running nodes, and answers these
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread: management loop, unless a method says otherwise.
  */
 public final class FormerVotes {
-  private static final LabelingLogger log = new LabelingLogger(FormerVotes.class);
+  private static final Logger log = LoggerFactory.getLogger(FormerVotes.class);
 
   /** The time for one piece, in leases. */
   private static final int PATIENCE_LEASES = 5;
@@ -94,8 +95,8 @@ public final class FormerVotes {
           } else if (piece == null) {
             log.warn(
                 "Group {}: node {} has not sent its votes, so the recovery lacks them.",
-                wanted.getGroup(),
-                node);
+                view.labels().ofGroup(wanted.getGroup()),
+                view.labels().ofNode(node));
             done.complete(pieces);
           } else if (piece.getRecordsCount() == 0) {
             done.complete(pieces);
@@ -134,7 +135,7 @@ public final class FormerVotes {
                 failed -> {
                   log.warn(
                       "Group {}: the votes of this node cannot be read for its recovery.",
-                      group,
+                      view.labels().ofGroup(group),
                       failed);
                   return LoggedVotes.getDefaultInstance();
                 })

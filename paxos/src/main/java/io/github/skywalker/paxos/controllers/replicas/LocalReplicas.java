@@ -446,7 +446,7 @@ public final class LocalReplicas {
       return group;
     } catch (Exception | Error failed) {
       failures.configured(row, false);
-      MachineLife.discard(id, builder.machines());
+      MachineLife.discard(id, builder.machines(), view.labels());
       throw failed;
     }
   }

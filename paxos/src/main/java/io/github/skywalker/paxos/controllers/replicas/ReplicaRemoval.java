@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.controllers.replicas;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupType;
@@ -10,7 +12,7 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.util.Invariant;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -21,6 +23,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes replicas from this node, and lets their types delete the files of the machines. A replica
@@ -31,9 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaRemoval {
 
-  private static final LabelingLogger log = new LabelingLogger(ReplicaRemoval.class);
+  private static final Logger log = LoggerFactory.getLogger(ReplicaRemoval.class);
 
   private final int self;
+  private final Labels labels;
   private final Loops loops;
   private final long leaseNanos;
   private final SortedMap<String, GroupType> types;
@@ -50,6 +55,7 @@ public final class ReplicaRemoval {
 
   public ReplicaRemoval(NodeResources resources, HostedGroups groups) {
     this.self = resources.nodeId();
+    this.labels = resources.labels();
     this.loops = resources.loops();
     this.leaseNanos = resources.options().lease().toNanos();
     this.types = resources.options().managed().orElseThrow().groupTypes();
@@ -152,9 +158,9 @@ public final class ReplicaRemoval {
     if (keeps(group)) {
       log.warn(
           "Group {}: the replica is set aside in {}, because {}.",
-          group,
+          labels.ofGroup(group),
           setAside.directory(),
-          why);
+          labels.in(why));
     }
   }
 
@@ -180,9 +186,9 @@ public final class ReplicaRemoval {
             uncleaned.add(group);
             log.error(
                 "Group {}: the type {} has failed to clean up after the removal.",
-                group,
+                labels.ofGroup(group),
                 name,
-                failed);
+                printable(failed));
           }
         });
   }

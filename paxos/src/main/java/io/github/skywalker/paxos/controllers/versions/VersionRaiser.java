@@ -10,7 +10,6 @@ import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -18,6 +17,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Proposes the entries that raise the versions of machines, by itself or for an operator. It
@@ -30,7 +31,7 @@ public final class VersionRaiser {
   /** The most groups in which this node waits for its own automatic raise. */
   private static final int MAX_AT_ONCE = 1_000;
 
-  private static final LabelingLogger log = new LabelingLogger(VersionRaiser.class);
+  private static final Logger log = LoggerFactory.getLogger(VersionRaiser.class);
 
   private final int self;
   private final Map<Integer, Group> open;
@@ -117,7 +118,7 @@ public final class VersionRaiser {
             raise,
             result -> {
               if (result.status() == Status.OK) {
-                log.info("Group {} has risen to {}.", group.id(), raise.versions());
+                log.info("Group {} has risen to {}.", group.readOnly().label(), raise.versions());
               }
               callback.done(result);
             });

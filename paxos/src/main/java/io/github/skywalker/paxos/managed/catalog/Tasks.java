@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.managed.catalog;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The asynchronous steps in progress, at most one for each key. After a failure, the key stays busy
@@ -38,9 +42,10 @@ public final class Tasks {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  private static final LabelingLogger log = new LabelingLogger(Tasks.class);
+  private static final Logger log = LoggerFactory.getLogger(Tasks.class);
 
   private final RunLoop loop;
+  private final Labels labels;
   private final Clock clock;
   private final long pauseNanos;
   private final Runnable ended;
@@ -59,8 +64,9 @@ public final class Tasks {
    *
    * @param ended called when a step has succeeded
    */
-  public Tasks(RunLoop loop, Clock clock, Duration pause, Runnable ended) {
+  public Tasks(RunLoop loop, Clock clock, Duration pause, Runnable ended, Labels labels) {
     this.loop = loop;
+    this.labels = labels;
     this.clock = clock;
     this.pauseNanos = pause.toNanos();
     this.ended = ended;
@@ -147,9 +153,14 @@ public final class Tasks {
 
   private void failed(int key, String why, Throwable failure) {
     if (failures.put(key, why) == null) {
-      log.warn("{}{}. It is tried again.", key < 0 ? "" : "Group " + key + ": ", why);
+      log.warn(
+          "{}{}. It is tried again.",
+          key < 0 ? "" : "Group " + labels.ofGroup(key) + ": ",
+          labels.in(why));
     }
-    log.debug("The step {} has failed.", key, failure);
+    if (log.isDebugEnabled()) {
+      log.debug("The step {} has failed.", key, printable(failure));
+    }
     loop.at(clock.nanos() + pauseNanos, () -> busy.remove(key));
   }
 

@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -19,6 +18,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the tables of messages of all groups, for {@link Catalog#lostMessages}. Thread: any for the
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class LossSurvey {
   private static final int READS_AT_ONCE = 16;
-  private static final LabelingLogger log = new LabelingLogger(LossSurvey.class);
+  private static final Logger log = LoggerFactory.getLogger(LossSurvey.class);
 
   private final Executor loop;
   private final ClusterView view;
@@ -92,8 +93,8 @@ public final class LossSurvey {
                 } else {
                   log.info(
                       "Group {}: its messages cannot be read: {}",
-                      row.getId(),
-                      ExceptionText.rawMessage(failure));
+                      view.labels().ofGroup(row.getId()),
+                      view.labels().in(ExceptionText.rawMessage(failure)));
                   unchecked.add(row.getName());
                 }
                 return row;

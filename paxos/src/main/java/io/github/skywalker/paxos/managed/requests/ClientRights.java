@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed.requests;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import com.google.common.util.concurrent.RateLimiter;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy;
@@ -7,13 +9,14 @@ import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.LabelingLogger;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the {@link ClientPolicy} of a node. Rule Q14. Thread: any. */
 final class ClientRights {
-  private static final LabelingLogger log = new LabelingLogger(ClientRights.class);
+  private static final Logger log = LoggerFactory.getLogger(ClientRights.class);
 
   private static final double LOGGED_FAILURES_PER_SECOND = 0.1;
 
@@ -50,7 +53,10 @@ final class ClientRights {
       return policy.allows(from.clientName(), action, group);
     } catch (Exception | AssertionError | LinkageError | StackOverflowError failure) {
       if (failures.tryAcquire()) {
-        log.error("The ClientPolicy has failed, so a request for {} is refused.", action, failure);
+        log.error(
+            "The ClientPolicy has failed, so a request for {} is refused.",
+            action,
+            printable(failure));
       }
       return false;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ final class ServiceMonitorTest {
       new TreeMap<>(Comparator.comparing(Finding::reason));
   private long now;
   private final ServiceMonitor monitor =
-      new ServiceMonitor(() -> new HashMap<>(findings), () -> now);
+      new ServiceMonitor(() -> new HashMap<>(findings), () -> now, Labels.NONE);
 
   private void pass(int seconds) {
     for (int i = 0; i < 4 * seconds; i++) {

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.managed.catalog.MovePosition;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ final class MoveTimeoutsTest {
   private static long overdueAt(LongFunction<MovePosition> positionAt) {
     CatalogGroup.Builder group = CatalogGroup.newBuilder().setId(GROUP).addMembers(1).setMove(MOVE);
     CatalogState state = new CatalogState(1, CatalogImage.newBuilder().addGroups(group).build());
-    MoveTimeouts timeouts = new MoveTimeouts(Duration.ofNanos(TIMEOUT));
+    MoveTimeouts timeouts = new MoveTimeouts(Duration.ofNanos(TIMEOUT), Labels.NONE);
     long now = -1;
     while (now < 1_000 && !timeouts.isOverdue(MOVE)) {
       MovePosition position = positionAt.apply(++now);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.paxos.VirtualLoop;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,7 @@ class TasksTest {
   @Test
   void aStepIsReportedFromThirtySecondsUntilItsEnd() {
     VirtualLoop loop = new VirtualLoop();
-    Tasks tasks = new Tasks(loop, loop, Duration.ofSeconds(1), () -> {});
+    Tasks tasks = new Tasks(loop, loop, Duration.ofSeconds(1), () -> {}, Labels.NONE);
     CompletableFuture<Void> step = new CompletableFuture<>();
     tasks.run(7, "Opening the replica", () -> step);
 

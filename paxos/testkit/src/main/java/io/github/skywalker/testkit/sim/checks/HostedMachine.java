@@ -80,7 +80,7 @@ public final class HostedMachine implements QueryMachine {
     this.nodeId = host.id();
     this.node = node;
     this.machine = machine;
-    WakeUpCheck.report(group, machine); // The node sees only this wrapper.
+    WakeUpCheck.report(machine); // The node sees only this wrapper.
     this.group = group;
     this.durableUpTo = durableUpTo;
     this.heldUpTo = durableUpTo;
