@@ -21,7 +21,10 @@ public class NodeException extends RuntimeException {
     this.status = status;
   }
 
-  /** The class of the failure. */
+  /**
+   * The class of the failure. It is {@link Status#OK} only in a {@link NoOutputException}: that
+   * command was executed, and must not be proposed again.
+   */
   public Status status() {
     return status;
   }

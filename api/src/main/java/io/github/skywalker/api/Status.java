@@ -14,6 +14,8 @@ public enum Status {
    * The proposal was chosen and executed. In a static group, the machine on this node contains its
    * effect. In a managed group, another node may have executed it, so a {@link
    * ReadConsistency#LOCAL} read can still miss it.
+   *
+   * <p>The output may be lost. A call that must return the output then throws a {@link NoOutputException}, which has this status.
    */
   OK(Fate.APPLIED, Retry.NEVER),
   /**

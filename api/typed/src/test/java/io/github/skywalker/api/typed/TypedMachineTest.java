@@ -169,6 +169,20 @@ class TypedMachineTest {
   }
 
   @Test
+  void onlyTheReleasedRefusalForFullDisksGetsTheirContents() {
+    String released = "The disks of the group are full; delete data, or enlarge the disks";
+
+    assertEquals(released + ": state 5 MiB", refusalOnFullDisks(released));
+    assertEquals("no such key", refusalOnFullDisks("no such key"));
+  }
+
+  private static String refusalOnFullDisks(String reason) {
+    byte[] output = CODECS.encodeRefusal(new RefusedException(reason));
+    return refusal(
+        () -> CODECS.result(new ProposeResult(Status.OK, 1, output, Optional.empty(), "state 5 MiB")));
+  }
+
+  @Test
   void aQueryWhoseAnswerDoesNotFitTheCodecsIsAConflict() {
     for (byte[] answer : List.of(GARBAGE, new byte[] {0, (byte) 0xff})) {
       TypedGroup<Int64Value, String, Int64Value> group = CODECS.on(answering(answer));
