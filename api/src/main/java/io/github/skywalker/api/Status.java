@@ -15,7 +15,8 @@ public enum Status {
    * effect. In a managed group, another node may have executed it, so a {@link
    * ReadConsistency#LOCAL} read can still miss it.
    *
-   * <p>The output may be lost. A call that must return the output then throws a {@link NoOutputException}, which has this status.
+   * <p>The output may be lost. A call that must return the output then throws a {@link
+   * NoOutputException}, which has this status.
    */
   OK(Fate.APPLIED, Retry.NEVER),
   /**

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts the texts in messages between processes. There, a quotation of {@link ExceptionText} has
- * the form {@code [[class: message]]}, with a tab behind the opening brackets, because nodes of
+ * Converts a quotation of {@link ExceptionText} from and to the form {@code [[class: message]]},
+ * with a tab behind the opening brackets. Nodes of version 0.6.0 send that form, and clients of
  * version 0.5.0 hide only such messages.
  */
 public final class WireText {
@@ -23,7 +23,7 @@ public final class WireText {
 
   private WireText() {}
 
-  /** Returns a text for a message. It may have that form already. */
+  /** Returns a text for the reply to a request. It may have that form already. */
   public static String write(String text) {
     return !ExceptionText.hasQuotation(text)
         ? text

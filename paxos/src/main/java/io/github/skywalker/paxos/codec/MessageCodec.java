@@ -246,7 +246,7 @@ public final class MessageCodec {
               .setBallot(write(message.ballot()))
               .setId(message.id())
               .setRefusal(refusal)
-              .setDetail(WireText.write(message.detail())));
+              .setDetail(message.detail()));
     }
 
     @Override

@@ -25,7 +25,7 @@ final class ControlCodec {
   static ControlAnswer.Builder write(ControlResult result) {
     ControlAnswer.Builder answer = ControlAnswer.newBuilder();
     result.master().ifPresent(master -> answer.setMaster(MessageCodec.write(master)));
-    return answer.setStatus(result.status().name()).setDetail(WireText.write(result.detail()));
+    return answer.setStatus(result.status().name()).setDetail(result.detail());
   }
 
   static ControlResult read(ControlAnswer answer) {
@@ -64,9 +64,9 @@ final class ControlCodec {
           } else if (value instanceof Boolean flag) {
             field.setFlag(flag);
           } else if (value instanceof List<?> list) {
-            list.forEach(each -> field.addList(WireText.write(each.toString())));
+            list.forEach(each -> field.addList(each.toString()));
           } else {
-            field.setText(WireText.write(value.toString()));
+            field.setText(value.toString());
           }
         });
     return written.build();

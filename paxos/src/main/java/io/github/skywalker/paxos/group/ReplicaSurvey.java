@@ -21,7 +21,6 @@ import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
-import io.github.skywalker.util.WireText;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -375,7 +374,7 @@ public final class ReplicaSurvey {
                 present.stopReason() != null
                     ? MachinesTold.State.OUTDATED
                     : MachinesTold.State.HALTED)
-            .setDetail(WireText.write(String.valueOf(present.reason())))
+            .setDetail(String.valueOf(present.reason()))
         : state;
   }
 

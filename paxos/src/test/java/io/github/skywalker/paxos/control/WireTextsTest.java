@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Messages carry exceptions in the form that the admin port of version 0.5.0 hides. */
+/** Nodes of 0.6.0 send exceptions in the form that 0.5.0 hides. Only replies still have it. */
 final class WireTextsTest {
 
   private static final String LOCAL = "failed: " + ExceptionText.quote(new Error("secret"));
@@ -28,7 +28,7 @@ final class WireTextsTest {
   void inResults() {
     ControlResult result = ControlResult.of(Status.HALTED, LOCAL);
 
-    assertEquals(RELEASED, ControlCodec.write(result).getDetail());
+    assertEquals(result, ControlCodec.read(ControlCodec.write(result).setDetail(RELEASED).build()));
     assertEquals(result, ControlCodec.read(ControlCodec.write(result).build()));
   }
 
@@ -38,7 +38,12 @@ final class WireTextsTest {
       ResultRow sent = ControlCodec.write(Map.of("problem", value));
 
       var field = sent.getFields(0);
-      assertEquals(RELEASED, field.hasText() ? field.getText() : field.getList(0));
+      var old =
+          field.hasText()
+              ? field.toBuilder().setText(RELEASED)
+              : field.toBuilder().setList(0, RELEASED);
+      assertEquals(
+          Map.of("problem", value), ControlCodec.read(sent.toBuilder().setFields(0, old).build()));
       assertEquals(Map.of("problem", value), ControlCodec.read(sent));
     }
   }
@@ -53,21 +58,20 @@ final class WireTextsTest {
     status.getNodeBuilder().setNode(1).setHost("db1").setPort(7001);
 
     NodeReport report = ReportCodec.read(status.build());
-    NodeStatus sent = ReportCodec.write(report);
 
     assertEquals(List.of(LOCAL), report.warnings());
     assertEquals(LOCAL, report.problems().get(0).text());
     assertEquals(LOCAL, report.shownGroups().get(0).problem());
-    assertEquals(status.getWarningsList(), sent.getWarningsList());
-    assertEquals(status.getProblemsList(), sent.getProblemsList());
-    assertEquals(status.getShownList(), sent.getShownList());
+    assertEquals(report, ReportCodec.read(ReportCodec.write(report)));
   }
 
   @Test
   void inProblems() {
     Health.Problem problem = Health.Problem.ofNode(LOCAL);
 
-    assertEquals(RELEASED, ReportCodec.write(problem).getReason());
+    assertEquals(
+        problem,
+        ReportCodec.read(ReportCodec.write(problem).toBuilder().setReason(RELEASED).build()));
     assertEquals(problem, ReportCodec.read(ReportCodec.write(problem)));
   }
 

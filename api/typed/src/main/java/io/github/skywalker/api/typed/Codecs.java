@@ -98,7 +98,8 @@ public final class Codecs<C, Q, R> {
    * Returns the result of a proposed command.
    *
    * @throws RefusedException if the machine has refused the command, or could not decode it
-   * @throws NoOutputException with {@link Status#OK}, if the command was executed, but its result is lost or cannot be decoded
+   * @throws NoOutputException with {@link Status#OK}, if the command was executed, but its result
+   *     is lost or cannot be decoded
    * @throws NodeException with the status of the proposal, if that has failed
    */
   public R result(ProposeResult proposal) {
@@ -116,7 +117,8 @@ public final class Codecs<C, Q, R> {
    * Returns the result in the answer to a query, or in the output of a command.
    *
    * @throws RefusedException if the machine has refused the request, or could not decode it
-   * @throws NoOutputException if the bytes cannot be decoded. This method cannot tell an answer from an output, so it throws that exception for a query too.
+   * @throws NoOutputException if the bytes cannot be decoded. This method cannot tell an answer
+   *     from an output, so it throws that exception for a query too.
    */
   public R result(byte[] answer) {
     if (startsWith(answer, refusalPrefix)) {

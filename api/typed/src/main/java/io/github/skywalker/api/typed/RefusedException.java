@@ -16,7 +16,8 @@ public final class RefusedException extends RuntimeException {
    * The reason for refusing a command that adds data while {@link
    * io.github.skywalker.api.Execution#isDiskFull}. The caller also gets the contents of the disks.
    *
-   * <p>This text is the code of that refusal, and is the same in all releases. A refusal has only its reason, which the groups store, and which programs have compiled in.
+   * <p>This text is the code of that refusal, and is the same in all releases. A refusal has only
+   * its reason, which the groups store, and which programs have compiled in.
    */
   public static final String DISKS_ARE_FULL =
       "The disks of the group are full; delete data, or enlarge the disks";

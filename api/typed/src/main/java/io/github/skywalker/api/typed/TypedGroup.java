@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionException;
  *
  * <ul>
  *   <li>{@link RefusedException}: the machine has refused the request.
- *   <li>{@link NoOutputException}: the command was executed, but its result is lost or cannot be decoded. Its status is {@link Status#OK}.
+ *   <li>{@link NoOutputException}: the command was executed, but its result is lost or cannot be
+ *       decoded. Its status is {@link Status#OK}.
  *   <li>Another {@link NodeException}: the request has failed. The fate of its status tells whether
  *       a command may still be executed. A query whose answer cannot be decoded has {@link
  *       Status#CONFLICT}.

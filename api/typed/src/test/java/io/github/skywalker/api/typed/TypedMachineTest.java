@@ -179,7 +179,9 @@ class TypedMachineTest {
   private static String refusalOnFullDisks(String reason) {
     byte[] output = CODECS.encodeRefusal(new RefusedException(reason));
     return refusal(
-        () -> CODECS.result(new ProposeResult(Status.OK, 1, output, Optional.empty(), "state 5 MiB")));
+        () ->
+            CODECS.result(
+                new ProposeResult(Status.OK, 1, output, Optional.empty(), "state 5 MiB")));
   }
 
   @Test

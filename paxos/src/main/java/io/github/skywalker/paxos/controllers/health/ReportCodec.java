@@ -50,13 +50,13 @@ public final class ReportCodec {
             .setFreeDiskBytes(report.freeDiskBytes())
             .setTotals(StatisticsCodec.write(report.statistics()))
             .setFound(report.foundGroups())
-            .addAllWarnings(report.warnings().stream().map(WireText::write).toList());
+            .addAllWarnings(report.warnings());
     for (Problem problem : report.problems()) {
       out.addProblems(
           NodeProblem.newBuilder()
               .setKind(problem.kind().name())
               .setGroups(problem.groups())
-              .setText(WireText.write(problem.text())));
+              .setText(problem.text()));
     }
     report.shownGroups().forEach(group -> out.addShown(write(group)));
     return out.build();
@@ -71,7 +71,7 @@ public final class ReportCodec {
         .setLag(group.lag())
         .setPending(group.pendingProposals())
         .setCheckpoint(group.checkpointInstance())
-        .setProblem(WireText.write(group.problem()))
+        .setProblem(group.problem())
         .build();
   }
 
@@ -99,7 +99,7 @@ public final class ReportCodec {
   public static GroupProblem write(Health.Problem problem) {
     return GroupProblem.newBuilder()
         .addAllGroups(problem.groups())
-        .setReason(WireText.write(problem.reason()))
+        .setReason(problem.reason())
         .build();
   }
 
