@@ -29,6 +29,4 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to
       io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.space to
-      io.github.skywalker.machine.rocksdb;
 }

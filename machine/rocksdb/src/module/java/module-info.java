@@ -3,6 +3,7 @@ module io.github.skywalker.machine.rocksdb {
   requires transitive io.github.skywalker.api;
   requires transitive io.github.skywalker.api.typed;
   requires com.google.common;
+  requires io.github.skywalker.machine;
   requires io.github.skywalker.paxos;
   requires org.slf4j;
   requires static org.jspecify;

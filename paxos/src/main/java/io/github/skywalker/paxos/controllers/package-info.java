@@ -6,9 +6,9 @@
  * io.github.skywalker.paxos.controllers.WorkList} with one condition, and visits only the groups
  * that meet it. It keeps its sums in a {@link io.github.skywalker.paxos.controllers.Tally}.
  *
- * <p>Each subpackage holds one controller: {@code replicas}, {@code moves}, {@code couriers},
- * {@code versions}, {@code masters}, {@code health} and {@code disk}. This package uses none of
- * them.
+ * <p>Each subpackage holds one controller: {@code versions}, {@code masters}, {@code health} and
+ * {@code disk}. This package uses none of them. The controllers that need the catalog are below
+ * {@code managed}.
  */
 @NullMarked
 package io.github.skywalker.paxos.controllers;

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.controllers.replicas.LocalReplicas;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
@@ -10,6 +9,7 @@ import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
 import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;

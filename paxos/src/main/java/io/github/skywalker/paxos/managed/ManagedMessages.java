@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.network.requests.Requester;
-import io.github.skywalker.paxos.controllers.replicas.FormerVotes;
+import io.github.skywalker.paxos.managed.replicas.FormerVotes;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupRequest;

@@ -1,21 +1,21 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.paxos.controllers.couriers.Couriers;
-import io.github.skywalker.paxos.controllers.moves.Outages;
-import io.github.skywalker.paxos.controllers.moves.Planner;
-import io.github.skywalker.paxos.controllers.moves.PreferenceWatch;
-import io.github.skywalker.paxos.controllers.moves.TypeVersions;
-import io.github.skywalker.paxos.controllers.replicas.FormerVotes;
-import io.github.skywalker.paxos.controllers.replicas.LocalReplicas;
-import io.github.skywalker.paxos.controllers.replicas.OpenFailures;
-import io.github.skywalker.paxos.controllers.replicas.ReplicaRemoval;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.couriers.Couriers;
 import io.github.skywalker.paxos.managed.messages.MessageHolds;
+import io.github.skywalker.paxos.managed.moves.Outages;
+import io.github.skywalker.paxos.managed.moves.Planner;
+import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
+import io.github.skywalker.paxos.managed.moves.TypeVersions;
+import io.github.skywalker.paxos.managed.replicas.FormerVotes;
+import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
+import io.github.skywalker.paxos.managed.replicas.OpenFailures;
+import io.github.skywalker.paxos.managed.replicas.ReplicaRemoval;
 import io.github.skywalker.paxos.managed.requests.FeedRequests;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 

@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.controllers.moves.TypeVersions;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.SizeReports;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.moves.TypeVersions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogNode;

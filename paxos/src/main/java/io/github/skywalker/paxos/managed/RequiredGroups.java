@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.paxos.controllers.moves.Outages;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Collection;
 import java.util.List;

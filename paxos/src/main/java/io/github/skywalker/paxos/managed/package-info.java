@@ -7,9 +7,9 @@
  * All steps can be repeated.
  *
  * <p>{@link io.github.skywalker.paxos.managed.ManagedNode} builds the parts. This package also has
- * the joining, and the calls of operators. Its subpackages use each other in one direction: {@code
- * requests} and {@code messages} use {@code catalog}, and that uses {@code placement}. The
- * replicas, the moves and the couriers are in {@link io.github.skywalker.paxos.controllers}.
+ * the joining, and the calls of operators. Its subpackages use each other in one direction: the
+ * controllers {@code replicas}, {@code moves} and {@code couriers}, then {@code requests} and
+ * {@code messages}, then {@code catalog}, and last {@code placement}.
  */
 @NullMarked
 package io.github.skywalker.paxos.managed;

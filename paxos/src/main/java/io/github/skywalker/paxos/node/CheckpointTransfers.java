@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.node;
 
 import io.github.skywalker.api.BackgroundJob;
+import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.checkpoint.CheckpointSender;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
@@ -12,7 +13,6 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.PacedQueue;
-import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.PieceWanted;

@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.NettyAddress;
 import io.github.skywalker.network.SocketLoop;
-import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.index.LevelDbIndex;

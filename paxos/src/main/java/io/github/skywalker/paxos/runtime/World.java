@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.feed.SubscriberThreads;
-import io.github.skywalker.paxos.space.MachineShare;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.space;
 
+import io.github.skywalker.machine.space.CompactionPlan;
 import io.github.skywalker.paxos.peers.FullDisks.Space;
 import io.github.skywalker.paxos.space.Order.Action;
 import io.github.skywalker.util.Invariant;
@@ -24,8 +25,7 @@ import java.util.function.ToLongFunction;
  */
 public final class VolumePlan {
 
-  /** Nothing is deleted, and no checkpoint is taken, to free less than this in all. */
-  static final long MIN_BYTES = 1 << 20;
+  static final long MIN_BYTES = CompactionPlan.MIN_FREED_BYTES;
 
   /* Each of these shares is one of so many bytes of the reserve. */
 

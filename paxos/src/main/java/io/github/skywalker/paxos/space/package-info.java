@@ -1,8 +1,7 @@
 /**
  * The plan for the space of one volume. {@link io.github.skywalker.paxos.space.VolumePlan} divides
- * it between the log, the checkpoints, the events and the files of the machines. Its part {@link
- * io.github.skywalker.paxos.space.CompactionPlan} divides the space of the machines between their
- * databases. Both are pure: sizes and the time in, orders out. Rules C13 to C18.
+ * it between the log, the checkpoints, the events and the files of the machines. It is pure: sizes
+ * and the time in, orders out. Rules C13 to C18.
  *
  * <p>Internal: programs use {@code api} and {@code PaxosNode}.
  */

@@ -43,6 +43,9 @@ class ArchitectureTest {
       network       | @picocli.CommandLine.Option(names = "-a") int annotated;
       machine       | io.github.skywalker.paxos.core.Replica field;
       machine       | org.rocksdb.RocksDB field;
+      machine.rocksdb   | io.github.skywalker.paxos.space.VolumePlan field;
+      machine.rocksdb   | io.github.skywalker.machine.Applier field;
+      paxos.controllers | io.github.skywalker.paxos.managed.catalog.ClusterView field;
       paxos         | io.github.skywalker.machine.rocksdb.Row field;
       paxos         | org.springframework.context.Lifecycle field;
       paxos         | ch.qos.logback.classic.Logger field;

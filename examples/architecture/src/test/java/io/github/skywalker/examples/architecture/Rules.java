@@ -77,7 +77,7 @@ final class Rules {
           entry("coordination", "api"),
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage storage.disk" + PROTOBUF),
-          entry("machine.rocksdb", "api api.typed paxos org.rocksdb" + GUAVA),
+          entry("machine.rocksdb", "api api.typed org.rocksdb" + GUAVA),
           entry(
               "paxos",
               "api util proto storage storage.disk network machine"
@@ -95,8 +95,13 @@ final class Rules {
   private static final String BUDGET = ROOT + "paxos.budget";
   private static final String SPACE = ROOT + "paxos.space";
 
+  private static final String CONTROLLERS = ROOT + "paxos.controllers";
+  private static final String MANAGED = ROOT + "paxos.managed";
+  private static final String DATA_PATHS = ROOT + "paxos.DataPaths";
+  private static final String MACHINE_SPACE = ROOT + "machine.space";
+
   /** The one class of its package that two threads share. */
-  private static final String SHARE = SPACE + ".MachineShare";
+  private static final String SHARE = MACHINE_SPACE + ".MachineShare";
 
   private static final String READS = CORE + ".WaitingReads";
   private static final String CALLBACK = ROOT + "api.ProposeCallback";
@@ -193,7 +198,8 @@ final class Rules {
   ArchRule core() {
     return classes()
         .that()
-        .resideInAnyPackage(CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..")
+        .resideInAnyPackage(
+            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..", MACHINE_SPACE)
         .and()
         .doNotHaveFullyQualifiedName(SHARE)
         .should(
@@ -283,6 +289,13 @@ final class Rules {
     List<String> allowed = List.of(ALLOWED.getOrDefault(module, "").split(" "));
     if (to.startsWith(ROOT)) {
       String other = moduleOf(to);
+      if (module.equals("machine.rocksdb")
+          && (isWithin(to, MACHINE_SPACE) || to.equals(DATA_PATHS))) {
+        return true;
+      }
+      if (isWithin(from.getName(), CONTROLLERS) && isWithin(to, MANAGED)) {
+        return false;
+      }
       return other.equals(module)
           || allowed.contains(other)
           || (isExample && (PromisedApi.contains(to) || other.equals("examples.service")));
@@ -325,9 +338,8 @@ final class Rules {
   }
 
   private static boolean isOwnPurePackage(JavaClass from, String type) {
-    return !type.equals(SHARE)
-        && Stream.of(LIFE, SPACE, BUDGET)
-            .anyMatch(each -> isWithin(from.getName(), each) && isWithin(type, each));
+    return Stream.of(LIFE, SPACE, BUDGET)
+        .anyMatch(each -> isWithin(from.getName(), each) && isWithin(type, each));
   }
 
   private boolean usesOnlyPureTypes(String type, Set<String> asked) {

@@ -3,7 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import io.github.skywalker.paxos.space.MachineShare;
+import io.github.skywalker.machine.space.MachineShare;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

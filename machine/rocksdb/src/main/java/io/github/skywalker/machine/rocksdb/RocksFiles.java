@@ -1,6 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
-import io.github.skywalker.paxos.space.CompactionPlan;
+import io.github.skywalker.machine.space.CompactionPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.github.skywalker.machine.rocksdb;
 
-import io.github.skywalker.paxos.space.CompactionPlan;
-import io.github.skywalker.paxos.space.CompactionPlan.Allowance;
-import io.github.skywalker.paxos.space.CompactionPlan.Demand;
-import io.github.skywalker.paxos.space.CompactionPlan.Permit;
-import io.github.skywalker.paxos.space.MachineShare;
+import io.github.skywalker.machine.space.CompactionPlan;
+import io.github.skywalker.machine.space.CompactionPlan.Allowance;
+import io.github.skywalker.machine.space.CompactionPlan.Demand;
+import io.github.skywalker.machine.space.CompactionPlan.Permit;
+import io.github.skywalker.machine.space.MachineShare;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.machine.rocksdb.TableFiles.Table;
-import io.github.skywalker.paxos.space.CompactionPlan.Activity;
-import io.github.skywalker.paxos.space.CompactionPlan.Demand;
-import io.github.skywalker.paxos.space.CompactionPlan.Permit;
+import io.github.skywalker.machine.space.CompactionPlan.Activity;
+import io.github.skywalker.machine.space.CompactionPlan.Demand;
+import io.github.skywalker.machine.space.CompactionPlan.Permit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
-import io.github.skywalker.paxos.space.CompactionPlan;
+import io.github.skywalker.machine.space.CompactionPlan;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.LogLines;

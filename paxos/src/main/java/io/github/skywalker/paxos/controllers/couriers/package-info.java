@@ -1,5 +1,0 @@
-/** Delivers the messages between groups. Rules O. */
-@NullMarked
-package io.github.skywalker.paxos.controllers.couriers;
-
-import org.jspecify.annotations.NullMarked;

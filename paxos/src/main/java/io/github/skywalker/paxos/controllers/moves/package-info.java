@@ -1,8 +1,0 @@
-/**
- * Moves of replicas. The master of the catalog starts and cancels them, and the master of each
- * group changes its members.
- */
-@NullMarked
-package io.github.skywalker.paxos.controllers.moves;
-
-import org.jspecify.annotations.NullMarked;

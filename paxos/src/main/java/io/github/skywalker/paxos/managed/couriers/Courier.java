@@ -1,0 +1,290 @@
+package io.github.skywalker.paxos.managed.couriers;
+
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
+import io.github.skywalker.paxos.managed.messages.MessageCalls;
+import io.github.skywalker.paxos.managed.messages.MessageReceiver;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageAnswer;
+import io.github.skywalker.proto.MessageCall;
+import io.github.skywalker.proto.MessageRange;
+import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.RequiredVersion;
+import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.proto.StepCause;
+import io.github.skywalker.proto.WaitingMessage;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8, O14.
+ *
+ * <p>Thread: the loop of the heartbeats.
+ */
+final class Courier {
+  private static final int MAX_BATCH = 2_048;
+  private static final int MAX_BATCH_BYTES = 512 << 10;
+
+  /** A target may keep results of this size until the next message. */
+  private static final int IDLE_RESULT_BYTES = 4 << 10;
+
+  private static final int RESULT_OVERHEAD_BYTES = 32;
+
+  /** The memory of a step or a message, besides commands and outputs. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  private static final MessageResult NO_GROUP =
+      MessageResult.newBuilder().setOutcome(MessageResult.Outcome.NO_GROUP).build();
+
+  /** A step that has begun, and the most bytes of the messages and results that it holds. */
+  record Step(CompletableFuture<?> end, long bytes) {}
+
+  private final ClusterView view;
+  private final CatalogAccess catalog;
+  private final MessageCalls calls;
+  private final Group group;
+  private final String target;
+  private final Offers offers;
+
+  /** The size of the results that the target keeps. */
+  private int keptBytes;
+
+  Courier(
+      ClusterView view,
+      CatalogAccess catalog,
+      MessageCalls calls,
+      Group group,
+      String target,
+      Offers offers) {
+    this.offers = offers;
+    this.view = view;
+    this.catalog = catalog;
+    this.calls = calls;
+    this.group = group;
+    this.target = target;
+  }
+
+  /**
+   * Begins the next step; returns null if there is nothing to do.
+   *
+   * @param hasFailed whether the last step has failed. A dead target then gets only one message.
+   */
+  @Nullable Step step(boolean hasFailed) {
+    SentMessages sent;
+    try {
+      sent =
+          group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH, MAX_BATCH_BYTES);
+    } catch (UncheckedIOException unreadable) {
+      return new Step(CompletableFuture.failedFuture(unreadable), OVERHEAD_BYTES);
+    }
+    CatalogGroup own = view.catalog().group(group.id());
+    if (sent == null || sent.getWaitingCount() == 0) {
+      offers.forget(target);
+    }
+    // Checked after the messages were read, so that they precede the entry of the next master.
+    if (sent == null || own == null || !Lineage.isKnown(own) || !group.view().leads()) {
+      return null;
+    }
+    CompletableFuture<?> end = begin(own, sent);
+    return end == null ? null : new Step(end, bytesOf(sent));
+  }
+
+  private static long bytesOf(SentMessages sent) {
+    long count = sent.getWaitingCount();
+    return sent.getSerializedSize()
+        + (count + 1) * OVERHEAD_BYTES
+        + Math.min(count * Effects.MAX_OUTPUT_BYTES, MessageReceiver.MAX_RESULT_BYTES);
+  }
+
+  private @Nullable CompletableFuture<?> begin(CatalogGroup own, SentMessages sent) {
+    if (!sent.hasBound()) {
+      return findTarget(sent);
+    }
+    // Read first, since a recovery adds its group first.
+    boolean isDeleted = view.catalog().isDeleted(sent.getBound());
+    CatalogGroup present = view.catalog().successor(sent.getBound(), target);
+    if (present != null && present.getId() != sent.getBound()) {
+      return followRecovery(own, sent, present.getId());
+    }
+    if (isDeleted) {
+      return unbind(sent.getBound());
+    }
+    if (sent.getWaitingCount() > 0) {
+      return deliver(own, sent);
+    }
+    if (keptBytes > IDLE_RESULT_BYTES) {
+      keptBytes = 0;
+      return confirm(own, sent, sent.getBound());
+    }
+    return null;
+  }
+
+  private CompletableFuture<?> findTarget(SentMessages sent) {
+    long abandoned = Math.min(sent.getAbandoned() - sent.getAnswered(), sent.getWaitingCount());
+    if (abandoned > 0) {
+      return answerWithoutGroup(sent, (int) abandoned);
+    }
+    CatalogGroup known = view.catalog().group(target);
+    if (known != null) {
+      return bind(FeedStep.Bind.newBuilder().setTo(known.getId()));
+    }
+    return catalog
+        .catchUp()
+        .thenCompose(
+            current ->
+                view.catalog().group(target) != null
+                    ? CompletableFuture.completedFuture(null)
+                    : answerWithoutGroup(sent, sent.getWaitingCount()));
+  }
+
+  /**
+   * The new group first learns which messages the former one has answered, to record its losses.
+   */
+  private CompletableFuture<?> followRecovery(CatalogGroup own, SentMessages sent, int successor) {
+    return confirm(own, sent, successor)
+        .thenCompose(
+            told -> bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()).setTo(successor)));
+  }
+
+  /** Tells a group the messages whose replies the sender has executed. */
+  private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
+    return CompletableFuture.allOf(
+        sent.getStreamsList().stream()
+            .map(stream -> calls.deliver(to, delivery(own, stream)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<?> deliver(CatalogGroup own, SentMessages sent) {
+    int sender = senderOf(own, sent.getWaiting(0));
+    MessageRange answered =
+        sent.getStreamsList().stream()
+            .filter(stream -> stream.getSender() == sender)
+            .findFirst()
+            .orElseGet(
+                () ->
+                    MessageRange.newBuilder()
+                        .setSender(sender)
+                        .setAfter(sent.getAnswered())
+                        .setUpTo(sent.getAnswered())
+                        .build());
+    int version = requiredVersion(sent, 0);
+    if (version > 0 && !view.hasFormat5()) { // An older target would ignore the version.
+      return CompletableFuture.failedFuture(
+          new NodeException(
+              Status.UNAVAILABLE,
+              "a message that requires a version needs format 5. Finalize the upgrade"));
+    }
+    MessageCall.Delivery.Builder batch = delivery(own, answered).setRequiredVersion(version);
+    for (WaitingMessage message : sent.getWaitingList()) {
+      if ((sender != own.getId() && senderOf(own, message) != sender)
+          || requiredVersion(sent, batch.getCommandsCount()) != version) {
+        break;
+      }
+      batch.addCommands(message.getCommand());
+    }
+    offers.add(target, sent.getWaiting(batch.getCommandsCount() - 1).getInstance());
+    return calls
+        .deliver(sent.getBound(), batch)
+        .thenCompose(
+            results -> {
+              keptBytes =
+                  results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
+              return answer(sent, sender, results);
+            });
+  }
+
+  private MessageCall.Delivery.Builder delivery(CatalogGroup own, MessageRange answered) {
+    return MessageCall.Delivery.newBuilder()
+        .setName(own.getName())
+        .setAnswered(answered)
+        .setCause(
+            StepCause.newBuilder().setGroup(group.id()).setInstance(group.applier().reachedUpTo()));
+  }
+
+  /** Returns the version that the waiting message with an index requires. Rule U5. */
+  private static int requiredVersion(SentMessages sent, int index) {
+    int version = 0;
+    for (RequiredVersion each : sent.getRequiredList()) {
+      version = each.getFrom() <= sent.getAnswered() + 1 + index ? each.getVersion() : version;
+    }
+    return version;
+  }
+
+  /** Returns the id that a group had when it sent a message. Rule O8. */
+  private static int senderOf(CatalogGroup own, WaitingMessage message) {
+    return Lineage.senderAt(own, message.getInstance());
+  }
+
+  /**
+   * Ends the binding to a deleted group. The messages that it cannot have got keep waiting. Rule
+   * O14.
+   */
+  private CompletableFuture<Void> unbind(int deleted) {
+    FeedStep.Bind.Builder change = FeedStep.Bind.newBuilder().setFrom(deleted);
+    Master master = group.view().master().orElse(null);
+    if (!view.hasFormat5() || master == null || master.member().nodeId() != view.self()) {
+      return bind(change);
+    }
+    return bind(
+        change.setOfferedUpTo(Math.max(master.version(), offers.upTo(target))),
+        ProposeOptions.DEFAULT.withMasterVersion(master.version()));
+  }
+
+  private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {
+    return bind(change, ProposeOptions.DEFAULT);
+  }
+
+  private CompletableFuture<Void> bind(FeedStep.Bind.Builder change, ProposeOptions how) {
+    return GroupCalls.propose(
+        group,
+        Entry.TOMBSTONE,
+        List.of(FeedStep.newBuilder().setBind(change.setTarget(target)).build()),
+        how);
+  }
+
+  private CompletableFuture<Void> answerWithoutGroup(SentMessages sent, int count) {
+    return answer(
+        sent,
+        0,
+        MessageAnswer.newBuilder().addAllResults(Collections.nCopies(count, NO_GROUP)).build());
+  }
+
+  /** Proposes the results of the first waiting messages. */
+  private CompletableFuture<Void> answer(SentMessages sent, int sender, MessageAnswer answer) {
+    List<MessageResult> results = answer.getResultsList();
+    if (results.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CANCELLED, "the target has executed no message"));
+    }
+    FeedStep.Answer.Builder next = FeedStep.Answer.newBuilder().setTarget(target).setSender(sender);
+    FeedStep.Builder step = FeedStep.newBuilder();
+    if (sent.hasBound()) {
+      next.setBound(sent.getBound());
+      step.setCause(
+          StepCause.newBuilder().setGroup(sent.getBound()).setInstance(answer.getInstance()));
+    }
+    List<FeedStep> steps = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      next.setNumber(sent.getAnswered() + i + 1)
+          .setInstance(sent.getWaiting(i).getInstance())
+          .setResult(results.get(i));
+      steps.add(step.setAnswer(next).build());
+    }
+    return GroupCalls.propose(group, group.applier().machineFeed().machineId(), steps);
+  }
+}

@@ -1,0 +1,182 @@
+package io.github.skywalker.paxos.managed.moves;
+
+import com.google.common.collect.Iterables;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.WorkList;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.placement.FailedMembers;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.ReplicaFailure;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the replicas that do not work although their nodes are up, while this node leads the
+ * catalog. A new master begins to count again. Rule G12.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+public final class FailedReplicas {
+
+  /** The most groups that a report names. */
+  private static final int MAX_REPORTED = 10;
+
+  private record Replica(int group, int node) {}
+
+  private final ClusterView view;
+  private final long replaceNanos;
+  private final long periodNanos;
+  private final WorkList lackingVotes;
+
+  /** The nodes that were up at the last look. */
+  private Set<Integer> up = Set.of();
+
+  private Map<Replica, Long> failingSince = Map.of();
+  private List<ReplicaFailure> changes = List.of();
+  private @Nullable Long lookedAt;
+
+  FailedReplicas(NodeOptions options, ClusterView view) {
+    this.view = view;
+    this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
+    this.periodNanos = options.lease().toNanos() / 2;
+    this.lackingVotes = view.subscribe("failed replicas").list(this::lacksVote);
+  }
+
+  void clear() {
+    failingSince = Map.of();
+    changes = List.of();
+  }
+
+  /**
+   * Looks at the replicas that do not vote, twice in a lease. Returns whether the catalog must be
+   * changed.
+   */
+  boolean check(long now) {
+    if (view.hasFormat4() && (lookedAt == null || now - lookedAt >= periodNanos)) {
+      lookedAt = now;
+      Map<Replica, Long> before = failingSince;
+      failingSince = new HashMap<>();
+      changes = new ArrayList<>();
+      noteRunningNodes();
+      lackingVotes.nextRound().stream()
+          .map(id -> view.catalog().group(id))
+          .filter(Objects::nonNull)
+          .forEach(row -> findFailed(row, before, now));
+      view.catalog().failing().forEach(this::findMended);
+    }
+    return !changes.isEmpty();
+  }
+
+  private void noteRunningNodes() {
+    Set<Integer> before = up;
+    up =
+        view.catalog().allNodes().stream()
+            .map(node -> node.getMember().getNode())
+            .filter(view::isUp)
+            .collect(Collectors.toSet());
+    if (!before.containsAll(up)) {
+      lackingVotes.allChanged();
+    }
+  }
+
+  /** Whether a member or the target of a move is up, and does not vote. */
+  private boolean lacksVote(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null
+        && Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
+            .anyMatch(node -> up.contains(node) && !view.replica(node, id).isVoting());
+  }
+
+  /** Returns the changes that {@link #check} has found, once. */
+  List<ReplicaFailure> takeChanges() {
+    List<ReplicaFailure> taken = changes;
+    changes = List.of();
+    return taken;
+  }
+
+  private void findFailed(CatalogGroup row, Map<Replica, Long> before, long now) {
+    for (int node : Iterables.concat(row.getMembersList(), List.of(row.getMove().getTo()))) {
+      if (node != 0 && fails(row, node)) {
+        Replica replica = new Replica(row.getId(), node);
+        long since = before.getOrDefault(replica, now);
+        failingSince.put(replica, since);
+        if (now - since >= replaceNanos && !row.getFailedList().contains(node)) {
+          change(row, node, true);
+        }
+      }
+    }
+  }
+
+  /** Without a majority, the fault is one of the group, and no member can be replaced. */
+  private boolean fails(CatalogGroup row, int node) {
+    if (view.replica(node, row.getId()).isVoting() || !view.isUp(node) || !view.hasMajority(row)) {
+      return false;
+    }
+    // The target of another move that cannot open the group is left to Rule G8.
+    return row.getMembersList().contains(node)
+        || view.hasEnded(node, row.getId())
+        || (row.getFailedList().contains(row.getMove().getFrom())
+            && !view.hasOpened(node, row.getId()));
+  }
+
+  /** A node that has left the group removes its own entry, when it has nothing left to inspect. */
+  private void findMended(CatalogGroup row) {
+    for (int node : row.getFailedList()) {
+      CatalogNode host = view.catalog().node(node);
+      boolean isMember = row.getMembersList().contains(node);
+      boolean isGone = host == null || host.getState() == CatalogNode.State.REMOVED;
+      if (isGone
+          || ((isMember || row.getId() == Catalog.GROUP)
+              && view.replica(node, row.getId()).isVoting())) {
+        change(row, node, false);
+      }
+    }
+  }
+
+  private void change(CatalogGroup row, int node, boolean hasFailed) {
+    changes.add(
+        ReplicaFailure.newBuilder()
+            .setGroup(row.getId())
+            .setNode(node)
+            .setHasFailed(hasFailed)
+            .build());
+  }
+
+  /** Describes the groups with members that have failed, by their ids. Thread: any. */
+  public static SortedMap<Integer, String> report(CatalogState state) {
+    SortedMap<Integer, String> report = new TreeMap<>();
+    state
+        .failing()
+        .filter(row -> FailedMembers.elsewhere(row).size() < row.getFailedCount())
+        .limit(MAX_REPORTED)
+        .forEach(row -> report.put(row.getId(), describe(row)));
+    return report;
+  }
+
+  private static String describe(CatalogGroup row) {
+    String fault =
+        (row.getId() == Catalog.GROUP ? "the catalog" : "the group \"" + row.getName() + "\"")
+            + " does not work on the nodes "
+            + row.getFailedList().stream().filter(row.getMembersList()::contains).toList();
+    return FailedMembers.isGivenUp(row)
+        ? fault
+            + ". The cluster has given up replacing it, because it has failed on the nodes "
+            + FailedMembers.elsewhere(row)
+            + " too. Their health and their logs have the causes"
+        : fault
+            + ", whose health and logs have the cause. It is replaced when another node can take"
+            + " it";
+  }
+}

@@ -1,0 +1,296 @@
+package io.github.skywalker.paxos.managed.moves;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.util.Invariant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the moves of the groups that this node leads, and reports their memberships to the
+ * catalog. Rules G1, G2, G26, W7.
+ *
+ * <p>Thread: management loop.
+ */
+public final class Mover {
+  /** The progress of the target of a move. All members watch it, since the master may change. */
+  private static final class Goal {
+    final CatalogMove move;
+
+    /** An instance that was chosen at {@link #setAt}. */
+    long instance;
+
+    long setAt;
+
+    /** When the last goal was set that the target has reached; null before the first one. */
+    @Nullable Long reachedOneOf;
+
+    /** The last instance that the machines of this node had executed when it first saw the move. */
+    final long executed;
+
+    /** Whether the target has answered that its machines have come as far. */
+    boolean isExecuted;
+
+    Goal(CatalogMove move, long instance, long executed, long now) {
+      this.move = move;
+      this.executed = executed;
+      this.instance = instance;
+      this.setAt = now;
+    }
+  }
+
+  private final ClusterView view;
+  private final Tasks tasks;
+  private final CatalogAccess catalog;
+  private final long leaseNanos;
+  private final Map<Integer, Goal> goals = new HashMap<>();
+
+  /** Since when this node knows a newer membership of a group than the catalog. */
+  private final Map<Integer, Long> unreportedSince = new HashMap<>();
+
+  public Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogAccess catalog) {
+    this.view = view;
+    this.tasks = tasks;
+    this.catalog = catalog;
+    this.leaseNanos = options.lease().toNanos();
+  }
+
+  /** Forgets the groups that have left this node, or have no work. */
+  public void retain(Set<Integer> own, Set<Integer> unsettled) {
+    goals.keySet().removeIf(group -> !own.contains(group) || !unsettled.contains(group));
+    unreportedSince
+        .keySet()
+        .removeIf(group -> view.local(group) == null || !unsettled.contains(group));
+  }
+
+  /** Makes the next step in a group. */
+  public void check(CatalogGroup row, Group group, long now) {
+    GroupView replica = group.view();
+    Membership membership = replica.membership();
+    if (mustReport(row, replica, now)) {
+      CatalogGroup.Builder report =
+          CatalogGroup.newBuilder()
+              .setId(row.getId())
+              .setVersion(membership.version())
+              .addAllMembers(Members.idsOf(membership));
+      tasks.run(
+          row.getId(),
+          "Reporting the members to the catalog",
+          () -> catalog.submit(CatalogCommand.newBuilder().setReport(report)));
+    } else if (row.hasMove()
+        && membership.version() == row.getVersion()
+        && isReady(row, group, now)
+        && replica.leads()
+        && view.allows(row, row.getMove())
+        && hasMasterEntry(row.getMove(), replica)) {
+      Goal goal = goals.get(row.getId());
+      if (goal != null && needsSurvey(goal, row.getMove())) {
+        survey(goal, group);
+      } else {
+        change(row.getMove(), group, membership);
+      }
+    }
+  }
+
+  /**
+   * Whether the new members have all values of earlier masters. A goal can lack some: after a
+   * restart, no replica may know them to be chosen until the next master has recovered them.
+   */
+  private boolean hasMasterEntry(CatalogMove move, GroupView leader) {
+    long entry = leader.master().map(Master::version).orElse(0L);
+    return move.getTo() == 0
+        || IntStream.of(move.getTo(), move.getSecond())
+            .allMatch(
+                node -> node == 0 || view.replica(node, move.getGroup()).chosenUpTo() >= entry);
+  }
+
+  private boolean needsSurvey(Goal goal, CatalogMove move) {
+    return goal.move.equals(move)
+        && !goal.isExecuted
+        && move.getGroup() != Catalog.GROUP
+        && !view.isWitness(move.getTo())
+        && !view.drainsItself(move.getFrom()) // Rule G26.
+        && !view.hasVanished(move.getFrom())
+        && view.hasFormat4();
+  }
+
+  /** Asks the target for its machines: it learns and votes even if they fail. Rule G2. */
+  private void survey(Goal goal, Group group) {
+    tasks.poll(
+        group.id(),
+        "Asking the new member for its progress",
+        () -> group.survey().keepsUp(goal.move.getTo(), goal.executed),
+        () -> goal.isExecuted = true);
+  }
+
+  /**
+   * Whether this node reports a newer membership. The leader does that at once, and any other
+   * replica after a lease: a group can lack a leader until the catalog makes a new member open it.
+   */
+  private boolean mustReport(CatalogGroup row, GroupView replica, long now) {
+    if (replica.membership().version() <= row.getVersion()) {
+      unreportedSince.remove(row.getId());
+      return false;
+    }
+    return replica.leads()
+        || now - unreportedSince.computeIfAbsent(row.getId(), id -> now) >= leaseNanos;
+  }
+
+  /** Whether the new member has all values that were chosen a lease ago. */
+  private boolean isReady(CatalogGroup row, Group group, long now) {
+    CatalogMove move = row.getMove();
+    if (move.getTo() == 0) {
+      return true;
+    }
+    int leader = view.leader(row);
+    if (leader == 0) {
+      return false;
+    }
+    // This replica may lag now, and lead when the goal is reached.
+    long chosen =
+        Math.max(group.view().chosenUpTo(), view.replica(leader, row.getId()).chosenUpTo());
+    Goal goal = goals.get(move.getGroup());
+    if (goal == null || !goal.move.equals(move)) {
+      goal = new Goal(move, chosen, group.applier().appliedUpTo(), now);
+      goals.put(move.getGroup(), goal);
+    }
+    Layout.Replica target = view.replica(move.getTo(), move.getGroup());
+    if (move.getSecond() != 0) {
+      Layout.Replica second = view.replica(move.getSecond(), move.getGroup());
+      target =
+          !second.isVoting() || (target.isVoting() && second.chosenUpTo() < target.chosenUpTo())
+              ? second
+              : target;
+    }
+    if (target.isVoting() && target.chosenUpTo() >= goal.instance) {
+      goal.reachedOneOf = target.chosenUpTo() >= chosen ? now : goal.setAt;
+      goal.instance = chosen;
+      goal.setAt = now;
+    }
+    return target.isVoting() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
+  }
+
+  private void change(CatalogMove move, Group group, Membership membership) {
+    boolean leaves = move.getFrom() == view.self() || move.getSecond() == view.self();
+    if (leaves && membership.members().size() > 1 && !isOnlyCandidate(group, membership)) {
+      // A hand-over is faster than the election after the removal of a master.
+      tasks.run(
+          group.id(),
+          "Handing over the mastership",
+          () -> call(done -> group.transferMaster(successor(move, membership), done)));
+      return;
+    }
+    List<MembershipChange> steps = new ArrayList<>(List.of(step(move.getFrom(), move.getTo())));
+    if (move.getSecond() != 0) {
+      steps.add(move.getTo() == 0 ? step(move.getSecond(), 0) : step(0, move.getSecond()));
+    }
+    Invariant.check(
+        move.getVersion() == membership.version(),
+        "A move was planned for the membership %d, and changes the membership %d",
+        move.getVersion(),
+        membership.version());
+    // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
+    boolean force = move.getTo() != 0;
+    tasks.runIf(
+        group.id(),
+        "Changing the members",
+        () -> confirm(move, group, membership),
+        () -> call(done -> group.changeMembership(move.getVersion(), steps, force, done)));
+  }
+
+  /** Heartbeats may be old. A former member of the catalog keeps its replica. Rule I6. */
+  private CompletableFuture<Boolean> confirm(CatalogMove move, Group group, Membership membership) {
+    List<Integer> leaving = Members.removedBy(move);
+    if (leaving.isEmpty() || group.id() == Catalog.GROUP) {
+      return CompletableFuture.completedFuture(true);
+    }
+    List<Integer> remaining = new ArrayList<>(Members.idsOf(membership));
+    remaining.removeAll(leaving);
+    remaining.addAll(Members.addedBy(move));
+    return group
+        .copies()
+        .confirm(view.stepOf(move), leaving, remaining, membership.version())
+        .thenApply(isSafe -> isSafe && isStillWanted(move));
+  }
+
+  /** Thread: any. */
+  private boolean isStillWanted(CatalogMove move) {
+    CatalogGroup row = view.catalog().group(move.getGroup());
+    return row != null && row.getMove().equals(move) && view.allows(row, move);
+  }
+
+  /**
+   * Whether no other member would stay master. One that waits hands back to a member that executes
+   * (Rule H6), and a witness never leads.
+   */
+  private boolean isOnlyCandidate(Group group, Membership membership) {
+    MemberRoles roles = view.rolesOf(membership);
+    if (view.drainsItself(view.self())) {
+      return roles.fullExcept(view.self()).stream()
+          .noneMatch(node -> view.executes(node, group.id()));
+    }
+    return roles.hasWitness()
+        && roles.fullExcept(view.self()).stream()
+            .noneMatch(node -> view.replica(node, group.id()).isVoting());
+  }
+
+  /** Returns 0 if any other member will do. */
+  private int successor(CatalogMove move, Membership membership) {
+    return view.rolesOf(membership).full().stream()
+        .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
+        .filter(node -> view.replica(node, move.getGroup()).isVoting())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private MembershipChange step(int from, int to) {
+    CatalogNode target = view.catalog().node(to);
+    if (target == null) {
+      return new MembershipChange.Remove(from);
+    }
+    Member member = Members.read(target.getMember());
+    return from == 0
+        ? new MembershipChange.Add(member)
+        : new MembershipChange.Replace(from, member);
+  }
+
+  private static CompletableFuture<Void> call(Consumer<ProposeCallback> request) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    request.accept((ProposeCallback & LibraryCallback) result::complete);
+    return result.thenAccept(Mover::require);
+  }
+
+  private static void require(ProposeResult result) {
+    if (result.status() != Status.OK) {
+      throw new NodeException(result.status(), result.detail());
+    }
+  }
+}

@@ -1,0 +1,361 @@
+package io.github.skywalker.paxos.managed.moves;
+
+import com.google.common.collect.Maps;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.controllers.Breaks;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogPlan;
+import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.util.Clock;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and cancels moves, while this node leads the catalog. Thread: management loop. */
+public final class Planner {
+  /** The most moves in one command. */
+  private static final int MAX_MOVES = 1_000;
+
+  private static final Logger log = LoggerFactory.getLogger(Planner.class);
+
+  private final ClusterView view;
+  private final CatalogMachine machine;
+  private final Outages outages;
+  private final TypeVersions versions;
+  private final Tasks tasks;
+  private final CatalogAccess catalog;
+  private final FailedReplicas failed;
+  private final MoveTimeouts timeouts;
+  private final Pins pins;
+  private final HeldMoves held;
+  private final Breaks breaks;
+  private final int maxMovesPerNode;
+  private final long pauseNanos;
+
+  /** The longer pause if only sizes have changed, which they do all the time in a busy cluster. */
+  private final long reportPauseNanos;
+
+  /** The input of the last plan that had nothing to do. */
+  private List<Placement.Site> settledSites = List.of();
+
+  private long settledChanges = -1;
+  private long settledEdits;
+  private long settledReports;
+
+  /** The groups from this id on were created after the last check. */
+  private int firstNewGroup;
+
+  private long checkedAt;
+  private long plannedAt;
+
+  /** Whether the last plan has depended on replicas that do not vote, or on versions. */
+  private boolean isIncomplete;
+
+  /** The groups in which the present plan has found a replica that does not vote. */
+  private final Set<Integer> lackingVotes = new TreeSet<>();
+
+  public Planner(
+      NodeOptions options,
+      Clock clock,
+      ClusterView view,
+      CatalogMachine machine,
+      Outages outages,
+      TypeVersions versions,
+      Tasks tasks,
+      CatalogAccess catalog) {
+    this.view = view;
+    this.breaks = new Breaks(clock);
+    this.machine = machine;
+    this.outages = outages;
+    this.versions = versions;
+    this.tasks = tasks;
+    this.catalog = catalog;
+    this.failed = new FailedReplicas(options, view);
+    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout(), view.labels());
+    this.pins = new Pins(options.managed().orElseThrow().pinTime());
+    this.held = new HeldMoves(view);
+    this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
+    this.reportPauseNanos = 2 * options.lease().toNanos();
+    this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
+  }
+
+  public void check(List<Placement.Site> sites, long now) {
+    Group own = view.local(Catalog.GROUP);
+    if (own == null || !own.readOnly().leads()) {
+      failed.clear();
+      timeouts.clear();
+      pins.clear();
+      held.clear();
+      settledSites = List.of();
+      return;
+    }
+    timeouts.noteProgress(view.catalog(), view::positionOfTarget, now);
+    long changes = machine.changes();
+    long edits = machine.edits();
+    boolean hasNewSizes = machine.reports() != settledReports || !sites.equals(settledSites);
+    boolean hasOnlyCreations =
+        !failed.check(now)
+            && !isIncomplete
+            && !held.haveChanged()
+            && edits == settledEdits
+            && withoutFigures(sites).equals(withoutFigures(settledSites))
+            && (!hasNewSizes || now - plannedAt < reportPauseNanos)
+            && !pins.isDue(now)
+            && !timeouts.isDue(now);
+    if ((hasOnlyCreations && changes == settledChanges && machine.isSealed())
+        || tasks.isBusy(Tasks.PLAN)
+        || (isIncomplete && !breaks.isOver())
+        || (settledChanges >= 0 && now - checkedAt < pauseNanos)) {
+      return;
+    }
+    checkedAt = now;
+    settledChanges = changes;
+    settledEdits = edits;
+    CatalogState state = view.catalog();
+    Collection<CatalogGroup> created = state.groupsFrom(firstNewGroup);
+    firstNewGroup = state.nextGroup();
+    CatalogPlan plan = CatalogPlan.getDefaultInstance();
+    if (!hasOnlyCreations || !needNoMoves(created, sites)) {
+      plannedAt = now;
+      settledReports = machine.reports();
+      plan = plan(sites, now);
+      breaks.after(now);
+      settledSites = plan.getSerializedSize() == 0 ? sites : List.of();
+    }
+    if (plan.getSerializedSize() > 0 || !machine.isSealed()) {
+      submit(plan);
+    }
+  }
+
+  /**
+   * Whether some groups cause no move, neither their own nor one for balance, once all their
+   * members vote. False if only a plan for the whole cluster can tell.
+   */
+  private boolean needNoMoves(Collection<CatalogGroup> groups, List<Placement.Site> sites) {
+    return groups.isEmpty()
+        || (sites.stream().allMatch(Placement.Site::takesReplicas)
+            && haveEvenLoads(sites, true)
+            && haveEvenLoads(sites, false)
+            && groups.stream().allMatch(group -> needsNoMove(group, sites)));
+  }
+
+  private boolean needsNoMove(CatalogGroup group, List<Placement.Site> sites) {
+    return group.getId() != Catalog.GROUP
+        && !group.hasMove()
+        && !group.hasSize()
+        && group.getFailedCount() == 0
+        && Placement.plan(
+                sites, List.of(group), any -> true, (node, id) -> true, timeouts, maxMovesPerNode)
+            .isEmpty();
+  }
+
+  private boolean haveEvenLoads(List<Placement.Site> sites, boolean ofWitnesses) {
+    CatalogState state = view.catalog();
+    CatalogGroup own = Objects.requireNonNull(state.group(Catalog.GROUP));
+    List<Integer> loads =
+        sites.stream()
+            .filter(site -> site.isWitness() == ofWitnesses)
+            .map(site -> state.replicasOn(site.id()) - (CatalogState.holds(own, site.id()) ? 1 : 0))
+            .toList();
+    return loads.isEmpty() || Collections.max(loads) - Collections.min(loads) < 2;
+  }
+
+  private void submit(CatalogPlan plan) {
+    for (ReplicaFailure replica : plan.getReplicasList()) {
+      if (replica.getHasFailed()) {
+        log.warn(
+            "Group {} has not worked on node {} for ManagedOptions.replaceAfter, and avoids that"
+                + " node from now on.",
+            view.labels().ofGroup(replica.getGroup()),
+            view.labels().ofNode(replica.getNode()));
+      }
+    }
+    if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
+      log.info(
+          "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
+          plan.getStartedCount(),
+          plan.getCancelledCount(),
+          view.labels().ofNodes(plan.getRemovedNodesList()));
+    }
+    tasks.run(
+        Tasks.PLAN,
+        "Planning moves",
+        () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
+  }
+
+  /** Returns why groups keep members that should leave, by group id. Thread: any. */
+  public Map<Integer, String> warnings() {
+    return held.warnings();
+  }
+
+  private static List<Placement.Site> withoutFigures(List<Placement.Site> sites) {
+    return sites.stream().map(Placement.Site::withoutFigures).toList();
+  }
+
+  private CatalogPlan plan(List<Placement.Site> sites, long now) {
+    CatalogState state = view.catalog();
+    CatalogPlan.Builder plan = CatalogPlan.newBuilder();
+    Set<Integer> targets =
+        sites.stream()
+            .filter(Placement.Site::takesReplicas)
+            .map(Placement.Site::id)
+            .collect(Collectors.toSet());
+    List<CatalogGroup> groups = List.copyOf(state.groups());
+    isIncomplete = false;
+    lackingVotes.clear();
+    timeouts.update(state, now);
+    versions.update();
+    held.update(
+        groups,
+        sites.stream()
+            .filter(Placement.Site::isLeaving)
+            .map(Placement.Site::id)
+            .collect(Collectors.toSet()));
+    pins.update(groups, now).stream().limit(MAX_MOVES).forEach(plan::addUnpinned);
+    outages.departures(sites, now).forEach(plan::addDepartures);
+    Map<Integer, Placement.Site> siteOf = Maps.uniqueIndex(sites, Placement.Site::id);
+    failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
+    for (CatalogGroup group : groups) {
+      isIncomplete |=
+          group.hasMove() && versions.areUsed(); // The target has yet to report its versions.
+      if (group.hasMove()
+          && plan.getCancelledCount() < MAX_MOVES
+          && (state.isPaused()
+              || timeouts.isOverdue(group.getMove())
+              || hasLostTarget(group, targets)
+              || comesTooLate(group, siteOf)
+              || versions.isTooOld(group.getMove().getTo(), group)
+              || hasUselessTarget(group, siteOf)
+              || !view.allows(group, group.getMove())
+              || !view.hasMajority(group))) {
+        plan.addCancelled(group.getMove());
+      }
+    }
+    if (!state.isPaused()) {
+      Placement.plan(
+              sites,
+              groups,
+              this::canChange,
+              new HeardVotes(),
+              timeouts.alsoAvoiding(
+                  (group, node) -> isTooOld(group, node) || avoidsWaiter(group, node, siteOf)),
+              maxMovesPerNode)
+          .stream()
+          .limit(MAX_MOVES)
+          .map(move -> view.hasFormat4() ? move : move.toBuilder().clearSecond().build())
+          .forEach(plan::addStarted);
+    }
+    for (Placement.Site site : sites) {
+      boolean isGone =
+          site.isLeaving()
+              && !site.isUp()
+              && (site.successor() != 0 || outages.isDownForLong(site.id(), now));
+      if (isGone && state.replicasOn(site.id()) == 0) {
+        plan.addRemovedNodes(site.id());
+      }
+      isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
+    }
+    // No change of the catalog tells when these replicas vote.
+    isIncomplete |=
+        !needNoMoves(
+            lackingVotes.stream().map(id -> state.group(id)).filter(Objects::nonNull).toList(),
+            sites);
+    return plan.build();
+  }
+
+  /** Whether the copy of a move keeps its group from shrinking in time. Rule G25. */
+  private static boolean comesTooLate(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    return group.getMove().getTo() != 0
+        && Placement.mustShrink(
+            group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
+  }
+
+  /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */
+  private boolean hasUselessTarget(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    CatalogMove move = group.getMove();
+    Placement.Site from = sites.get(move.getFrom());
+    return waitsAlone(group, move.getTo())
+        && !(losesVote(group, sites) && from != null && from.isLeaving());
+  }
+
+  private boolean avoidsWaiter(int group, int node, Map<Integer, Placement.Site> sites) {
+    CatalogGroup row = view.catalog().group(group);
+    boolean avoids = row != null && waitsAlone(row, node) && !losesVote(row, sites);
+    isIncomplete |= avoids; // No change of the catalog tells when the wait ends.
+    return avoids;
+  }
+
+  /** Whether the replica on a node waits at a command, while a member works. */
+  private boolean waitsAlone(CatalogGroup group, int node) {
+    return view.copy(node, group.getId()).condition() == StateCondition.WAITING
+        && view.copies(group).stream().anyMatch(Copy::isIntact);
+  }
+
+  /** Whether a member that must be replaced is down, or closes. */
+  private static boolean losesVote(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    return group.getMembersList().stream()
+        .map(sites::get)
+        .anyMatch(
+            site -> site != null && site.isLeaving() && (!site.isUp() || site.drainsItself()));
+  }
+
+  private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {
+    CatalogMove move = group.getMove();
+    return move.getTo() != 0
+        && IntStream.of(move.getTo(), move.getSecond())
+            .anyMatch(
+                node ->
+                    node != 0 && (!targets.contains(node) || group.getFailedList().contains(node)));
+  }
+
+  private final class HeardVotes implements Placement.Votes {
+    @Override
+    public boolean votes(int node, int group) {
+      boolean votes = view.replica(node, group).isVoting();
+      if (!votes && view.isUp(node)) {
+        lackingVotes.add(group);
+      }
+      return votes;
+    }
+
+    @Override
+    public StateCondition condition(int node, int group) {
+      return view.copy(node, group).condition();
+    }
+  }
+
+  private boolean isTooOld(int group, int node) {
+    CatalogGroup row = versions.areUsed() ? view.catalog().group(group) : null;
+    boolean isTooOld = row != null && versions.isTooOld(node, row);
+    isIncomplete |= isTooOld; // No change of the catalog tells when the node has a new release.
+    return isTooOld;
+  }
+
+  private boolean canChange(CatalogGroup group) {
+    boolean hasMajority = view.hasMajority(group);
+    if (!hasMajority) {
+      lackingVotes.add(group.getId());
+    }
+    return hasMajority;
+  }
+}
