@@ -479,8 +479,8 @@ public final class NodeOptions {
 
   /**
    * The number of groups on this node that may try to elect a new master at the same time. The
-   * others wait. Without this limit, thousands of groups that lose their master together would
-   * delay each other until every election times out.
+   * others wait, and those with a waiting request go first. Without this limit, thousands of groups
+   * that lose their master together would delay each other until every election times out.
    *
    * <p>Default: 256. There is seldom a reason to change it.
    */
