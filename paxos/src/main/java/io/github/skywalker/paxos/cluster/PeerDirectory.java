@@ -125,6 +125,7 @@ public final class PeerDirectory {
     this.lost =
         changes
             .subscribe("lost groups")
+            .withoutPeers()
             .dependingOn(() -> Set.copyOf(connected.keySet()))
             .list(this::isLost);
     this.self = self;

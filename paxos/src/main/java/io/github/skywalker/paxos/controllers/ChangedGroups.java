@@ -41,7 +41,7 @@ public final class ChangedGroups {
 
   /** Begins to describe the list of a controller, which covers the open groups by default. */
   public Subscription subscribe(String name) {
-    return new Subscription(this, name, () -> open, false, () -> "");
+    return new Subscription(this, name, () -> open, Subscription.Interest.PEERS, () -> "");
   }
 
   WorkList add(Subscription subscription, IntPredicate hasWork, IntPredicate remembers, int slice) {
@@ -58,14 +58,26 @@ public final class ChangedGroups {
 
   /**
    * Call it after one of these has changed: the row of a group in the catalog; the life, vote,
-   * membership, known peers or mastership of the local replica; the presence or vote of another
-   * replica. A chosen value is no such change.
+   * membership or mastership of the local replica. A chosen value is no such change.
    */
   public void publish(int group) {
     progress.remove(group); // Otherwise the log would keep each group that has ever existed.
 
     for (WorkList list : lists) {
       list.changed(group);
+    }
+  }
+
+  /**
+   * Call it after one of these has changed: the known peers of the local replica; the presence or
+   * vote of another replica.
+   */
+  public void peerChanged(int group) {
+    progress.remove(group);
+    for (WorkList list : lists) {
+      if (list.followsPeers()) {
+        list.changed(group);
+      }
     }
   }
 

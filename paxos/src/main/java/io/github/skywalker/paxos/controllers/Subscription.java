@@ -6,35 +6,51 @@ import java.util.function.Supplier;
 
 /** Describes the groups and the changes that one controller follows. Immutable. */
 public final class Subscription {
+  /** The changes that a list gets. Each constant includes the earlier ones. */
+  enum Interest {
+    OWN,
+    PEERS,
+    PROGRESS
+  }
+
   static final int SLICE = 256;
 
   final ChangedGroups changes;
   final String name;
   final Supplier<NavigableSet<Integer>> all;
-  final boolean followsProgress;
+  final Interest interest;
   final Supplier<?> facts;
 
   Subscription(
       ChangedGroups changes,
       String name,
       Supplier<NavigableSet<Integer>> all,
-      boolean followsProgress,
+      Interest interest,
       Supplier<?> facts) {
     this.changes = changes;
     this.name = name;
     this.all = all;
-    this.followsProgress = followsProgress;
+    this.interest = interest;
     this.facts = facts;
   }
 
   /** Covers other groups than the open ones. The supplier returns a view of their ids. */
   public Subscription over(Supplier<NavigableSet<Integer>> groups) {
-    return new Subscription(changes, name, groups, followsProgress, facts);
+    return new Subscription(changes, name, groups, interest, facts);
   }
 
   /** Also follows {@link ChangedGroups#progressed}. */
   public Subscription withProgress() {
-    return new Subscription(changes, name, all, true, facts);
+    return new Subscription(changes, name, all, Interest.PROGRESS, facts);
+  }
+
+  /** Does not follow {@link ChangedGroups#peerChanged}. */
+  public Subscription withoutPeers() {
+    return new Subscription(changes, name, all, Interest.OWN, facts);
+  }
+
+  boolean followsProgress() {
+    return interest == Interest.PROGRESS;
   }
 
   /**
@@ -42,7 +58,7 @@ public final class Subscription {
    * examines all groups if they do not equal those of the round before.
    */
   public Subscription dependingOn(Supplier<?> ofNode) {
-    return new Subscription(changes, name, all, followsProgress, ofNode);
+    return new Subscription(changes, name, all, interest, ofNode);
   }
 
   /**

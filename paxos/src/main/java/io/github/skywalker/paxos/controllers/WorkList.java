@@ -81,6 +81,10 @@ public final class WorkList {
     changed.add(group);
   }
 
+  boolean followsPeers() {
+    return subscription.interest != Subscription.Interest.OWN;
+  }
+
   /** Notes an event that can cause work in any group. */
   public void allChanged() {
     subscription.all.get().forEach(changed::add);
@@ -138,7 +142,7 @@ public final class WorkList {
       facts = present;
       unexplained.clear();
     }
-    if (subscription.followsProgress) {
+    if (subscription.followsProgress()) {
       progressRead = subscription.changes.progress.readAfter(progressRead, this::takeLater);
     }
     Iterator<Integer> waiting = backlog.iterator();
@@ -173,12 +177,12 @@ public final class WorkList {
     if (next != null
         && !listed.contains(next)
         && !backlog.contains(next)
-        && !(subscription.followsProgress && subscription.changes.unchecked.test(next))
+        && !(subscription.followsProgress() && subscription.changes.unchecked.test(next))
         && hasWork.test(next)
         && !changed.contains(next)) {
       listed.add(next);
       unexplained.putIfAbsent(
-          next, subscription.followsProgress ? now + PROGRESS_DELAY_NANOS : now);
+          next, subscription.followsProgress() ? now + PROGRESS_DELAY_NANOS : now);
     }
     for (var each = unexplained.entrySet().iterator(); each.hasNext(); ) {
       Map.Entry<Integer, Long> finding = each.next();

@@ -35,6 +35,11 @@ public interface Deliveries {
     return false;
   }
 
+  /** Whether the first master of a new group may still be elected. Rule N10. */
+  default boolean isWorthAwaiting(int node) {
+    return false;
+  }
+
   /**
    * Whether the answer to a {@link Message.Learn} that was sent before a time waits behind data
    * that keeps arriving, or a checkpoint is arriving in its place.

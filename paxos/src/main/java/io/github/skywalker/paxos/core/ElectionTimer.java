@@ -42,6 +42,12 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   /** The delay before the first canvass; -1 if it is random, or was used. */
   private long firstDelay = -1;
 
+  /** The first master of a new group, while this node may wait for its election; else 0. */
+  private int awaited;
+
+  /** When the wait for {@link #awaited} ends. */
+  private long awaitedUntil;
+
   /** Steps the replica when the {@link ElectionLimit} gives this group its turn. */
   private Runnable wake = () -> {};
 
@@ -107,9 +113,35 @@ final class ElectionTimer implements ElectionLimit.Candidate {
     return delay;
   }
 
-  /** Sets the delay before the first canvass, in place of a random one. */
-  void setFirstDelay(long nanos) {
-    firstDelay = nanos;
+  /** See {@link Replica#setFirstTurn}. */
+  void setFirstTurn(int turn, int firstMaster) {
+    firstDelay = turn * options.maxElectionDelayNanos();
+    awaited = turn == 0 ? 0 : firstMaster;
+  }
+
+  /** Whether this node is the first master of a new group. Returns true only once. Rule N10. */
+  boolean takeFirstTurn() {
+    boolean isFirst = firstDelay == 0 && seen.isZero();
+    firstDelay = isFirst ? -1 : firstDelay;
+    return isFirst;
+  }
+
+  /**
+   * Sets a later time to contend if the first master of a new group may still be elected. Rule N10.
+   *
+   * @return whether it has done so
+   */
+  boolean yieldsToFirstMaster(Deliveries deliveries, long now) {
+    boolean yields =
+        awaited != 0
+            && awaitedUntil - now > 0
+            && instances.chosenUpTo() == 0
+            && learner.lack() == 0
+            && deliveries.isWorthAwaiting(awaited);
+    if (yields) {
+      set(options.retryNanos() + delay(), now);
+    }
+    return yields;
   }
 
   /** Sets a time to contend, after a random delay, unless one is set. */
@@ -117,6 +149,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
     if (at == Grants.NEVER) {
       at = now + (firstDelay >= 0 && seen.isZero() ? firstDelay : delay());
       firstDelay = -1;
+      awaitedUntil = now + options.leaseNanos();
     }
   }
 
@@ -135,6 +168,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   /** Clears the time to contend. */
   void stop() {
     at = Grants.NEVER;
+    awaited = 0;
   }
 
   boolean isDue(long now) {

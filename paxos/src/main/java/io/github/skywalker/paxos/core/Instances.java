@@ -284,6 +284,10 @@ final class Instances {
     }
   }
 
+  boolean exceedsShare() {
+    return tail.bytes() > share.getAsLong();
+  }
+
   /** Removes the chosen values that exceed a share that has become smaller. */
   void fitShare() {
     if (tail.count() > 0) {

@@ -146,7 +146,7 @@ final class Proposer {
     if (hasWork) {
       electionTimer.hurry();
     }
-    if (electionTimer.hasTurn()) {
+    if (electionTimer.hasTurn() || electionTimer.takeFirstTurn()) {
       contend(now);
     }
     if (phase == Phase.IDLE && !electionTimer.isQueued()) {
@@ -642,7 +642,9 @@ final class Proposer {
       }
     }
     if (phase == Phase.IDLE && electionTimer.isDue(now)) {
-      contend(now);
+      if (!electionTimer.yieldsToFirstMaster(out.deliveries(), now)) {
+        contend(now);
+      }
     } else if (canvass != null && canvass.isDue(now)) {
       if (!canvass.askAgain()) {
         giveUpCanvass(electionTimer.delay(), now);

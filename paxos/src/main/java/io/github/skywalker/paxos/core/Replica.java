@@ -224,9 +224,14 @@ public final class Replica {
     electionTimer.onTurn(wake);
   }
 
-  /** Sets the delay before the first canvass of a new group, in place of a random one. */
-  public void setFirstDelay(long nanos) {
-    electionTimer.setFirstDelay(nanos);
+  /**
+   * Replaces the random delay before the first canvass of a new group. Rule N10.
+   *
+   * @param turn the number of founders that contend before this node
+   * @param firstMaster the founder that contends first; 0 if this node does not wait for it
+   */
+  public void setFirstTurn(int turn, int firstMaster) {
+    electionTimer.setFirstTurn(turn, firstMaster);
   }
 
   /** Sets the budget that this replica shares with the other groups of its node. */
@@ -385,6 +390,11 @@ public final class Replica {
         && (disagreement.isOpen()
             || requests.isWaiting()
             || proposer.needsGrants(areSettled, nowNanos));
+  }
+
+  /** Whether a tick would drop chosen values from memory, because their share has shrunk. */
+  public boolean exceedsTailShare() {
+    return instances.exceedsShare();
   }
 
   /** Whether the replica runs, and waits for no value, lease or answer to a disagreement. */

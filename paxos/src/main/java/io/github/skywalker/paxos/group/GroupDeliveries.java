@@ -5,7 +5,6 @@ import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Deliveries;
-import io.github.skywalker.paxos.peers.RoundTrips;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,23 +12,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupDeliveries implements Deliveries {
   private final GroupOptions options;
-  private final PeerCopies copies;
+  private final NodeServices.Peers peers;
   private final Flow flow;
-  private final RoundTrips roundTrips;
   private final @Nullable GroupCheckpointing checkpointing;
 
   GroupDeliveries(
       GroupOptions options, NodeServices services, @Nullable GroupCheckpointing checkpointing) {
     this.options = options;
-    this.copies = services.peers().copies();
+    this.peers = services.peers();
     this.flow = services.peers().network().flow();
-    this.roundTrips = services.peers().roundTrips();
     this.checkpointing = checkpointing;
   }
 
   @Override
   public long roundTripNanos() {
-    return roundTrips.toMajority();
+    return peers.roundTrips().toMajority();
   }
 
   @Override
@@ -45,7 +42,12 @@ final class GroupDeliveries implements Deliveries {
   /** Only with fast failover is the first report of each process news to the replica. */
   @Override
   public boolean isUnopenedAt(int node) {
-    return options.fastFailover() && copies.lacks(node, options.id());
+    return options.fastFailover() && peers.copies().lacks(node, options.id());
+  }
+
+  @Override
+  public boolean isWorthAwaiting(int node) {
+    return peers.founders().isWorthAwaiting(node, options.id());
   }
 
   @Override

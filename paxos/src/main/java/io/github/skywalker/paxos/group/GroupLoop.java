@@ -9,6 +9,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
@@ -41,6 +42,9 @@ import org.slf4j.LoggerFactory;
 public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter {
 
   private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
+
+  /** With this many events that wait for the start, further messages are dropped. */
+  private static final int MAX_EARLY_EVENTS = 8;
 
   private final int node;
   private final GroupOptions options;
@@ -318,6 +322,16 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
         });
   }
 
+  /** Drops the chosen values in memory that exceed the share of the group. Thread: any. */
+  public void fitTailShare() {
+    loop.execute(
+        () -> {
+          if (replica.exceedsTailShare()) {
+            step(new Event.Tick());
+          }
+        });
+  }
+
   /** Takes the report of a peer that tells only its progress. That needs no step as a rule. */
   public void peerAdvanced(Event.PeerChosen report) {
     if (early == null && replica.notePeer(report.node(), report.chosenUpTo())) {
@@ -344,7 +358,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   private void take(Event event, @Nullable Runnable whenSynced) {
     List<Event> waiting = early;
     if (waiting != null && !isEnd(event)) {
-      if (!(event instanceof Event.Received)) { // Other nodes repeat unanswered messages.
+      if (!(event instanceof Event.Received received)
+          || (waiting.size() < MAX_EARLY_EVENTS && isOfElection(received.message()))) {
         waiting.add(event);
       }
       return;
@@ -354,6 +369,16 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     if (waiting != null) {
       waiting.forEach(each -> carryOut(each, null)); // Answers them with the reason of the end.
     }
+  }
+
+  /**
+   * Other nodes repeat unanswered messages, so most need not wait for the start. These small ones
+   * do, because the first master of a new group contends while the other founders open it.
+   */
+  private static boolean isOfElection(Message message) {
+    return message instanceof Message.Canvass
+        || message instanceof Message.Prepare
+        || (message instanceof Message.Accept accept && accept.value().kind() == Value.Kind.MASTER);
   }
 
   private static boolean isEnd(Event event) {
@@ -524,10 +549,12 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     }
     if (now.leads() != before.leads()
         || now.participation() != before.participation()
-        || now.membership() != before.membership()
-        || now.peers().size() != before.peers().size()) {
+        || now.membership() != before.membership()) {
       knownPeers.update(now);
       services.resources().changes().publish(options.id());
+    } else if (now.peers().size() != before.peers().size()) {
+      knownPeers.update(now);
+      services.resources().changes().peerChanged(options.id());
     } else {
       services.resources().changes().progressed(options.id());
     }

@@ -20,7 +20,6 @@ import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.LifeEvent;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
-import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
@@ -67,6 +66,7 @@ public final class GroupOpener {
   private final LongSupplier tailShare;
   private final NodeServices services;
   private final BiConsumer<Group, HeartbeatState.News> onNews;
+  private @Nullable GroupCheckpoints listed;
 
   /** Creates an opener whose group calls {@code onNews} when the next heartbeat must report it. */
   public GroupOpener(
@@ -77,6 +77,12 @@ public final class GroupOpener {
     this.storage = services.resources().storage();
     this.tailShare = services.limits().tailShare();
     this.services = services;
+  }
+
+  /** Uses checkpoints that the caller has just opened, so that their directory is read once. */
+  public GroupOpener with(@Nullable GroupCheckpoints checkpoints) {
+    listed = checkpoints;
+    return this;
   }
 
   /**
@@ -154,7 +160,7 @@ public final class GroupOpener {
             services.peers().clocks(),
             services.peers().shortages(),
             services.limits().elections());
-    GroupCheckpoints kept = storage.checkpoints(group.id());
+    GroupCheckpoints kept = listed != null ? listed : storage.checkpoints(group.id());
     Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
     DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
     Group opened = new Group(group, replica, kept, skips, dispute, services, onNews);
@@ -180,7 +186,7 @@ public final class GroupOpener {
     boolean isEmpty = isFounded && state == null && store.last(group.id()) == 0;
     opened.newMachines().opened(isEmpty);
     if (isEmpty && node.managed().isPresent() && group.id() > Catalog.GROUP) {
-      replica.setFirstDelay(firstTurn(founding) * group.maxElectionDelay().toNanos());
+      setFirstTurn(replica, founding);
     }
     if (replica.state().membership().members().size() == 1 && lacksRoomForCopy(store)) {
       replica.startWithoutRoom();
@@ -208,19 +214,11 @@ public final class GroupOpener {
     outputs.delete();
   }
 
-  /**
-   * Returns the number of founders that contend before this node in a new managed group. They take
-   * turns in an order that rotates with the id, so the first masters are balanced. Rule N7.
-   */
-  private int firstTurn(Membership founding) {
-    Grants grants = services.peers().grants();
-    int self = node.self().nodeId();
-    long now = services.resources().clock().nanos();
-    List<Integer> able =
-        grants.rolesOf(founding).full().stream()
-            .filter(id -> id == self || (grants.hears(id, now) && !grants.isDisconnected(id)))
-            .toList();
-    return able.contains(self) ? Math.floorMod(able.indexOf(self) - group.id(), able.size()) : 1;
+  /** A node that is no founder, and joins the group later, has the second turn. Rule N10. */
+  private void setFirstTurn(Replica replica, Membership founding) {
+    List<Integer> order = services.peers().founders().of(group.id(), founding);
+    int turn = order.indexOf(node.self().nodeId());
+    replica.setFirstTurn(turn < 0 ? 1 : turn, turn < 0 ? 0 : order.get(0));
   }
 
   /**

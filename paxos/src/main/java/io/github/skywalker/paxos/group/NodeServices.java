@@ -93,6 +93,7 @@ public record NodeServices(
       StateComparison comparison,
       PeerVersions versions,
       PeerCopies copies,
+      FounderTurns founders,
       WitnessRetention witnessLog,
       PeerEvents events,
       List<Announcer> announcers) {}

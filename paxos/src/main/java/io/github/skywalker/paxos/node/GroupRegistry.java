@@ -8,7 +8,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
-import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.HeartbeatState;
@@ -224,7 +223,7 @@ public final class GroupRegistry {
 
   /**
    * Each group keeps chosen values within its share, which shrinks with each further group. An idle
-   * group notices that with a tick, which it gets whenever the number has doubled. Rule Q5.
+   * group is told that whenever the number has doubled. Rule Q5.
    */
   private void shrinkTails() {
     int count = open.size();
@@ -232,7 +231,7 @@ public final class GroupRegistry {
         groupsAtLastShrink.getAndUpdate(
             last -> hasDoubled(last, count) ? count : Math.min(last, count));
     if (hasDoubled(before, count)) {
-      open.values().forEach(group -> group.groupLoop().post(new Event.Tick()));
+      open.values().forEach(group -> group.groupLoop().fitTailShare());
     }
   }
 

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,17 +107,7 @@ public final class ManagedRegistry implements HostedGroups {
             returns ->
                 returns
                     ? openAgain(group, options, cleanUp)
-                    : openKept(group, () -> afterSkip(group, options, cleanUp), isCopy));
-  }
-
-  /** Creates the options. Deletes the files of machines that a skip has outdated first: Rule K4. */
-  private GroupOptions afterSkip(int group, Callable<GroupOptions> options, Runnable cleanUp)
-      throws Exception {
-    GroupCheckpoints kept = resources.storage().checkpoints(group);
-    if (kept != null && kept.markers().isLoading() && !StoredSkips.read(kept).isEmpty()) {
-      cleanUp.run();
-    }
-    return options.call();
+                    : openKept(group, options, cleanUp, isCopy));
   }
 
   private CompletableFuture<Void> openAgain(
@@ -131,12 +122,24 @@ public final class ManagedRegistry implements HostedGroups {
         .thenCompose(boot -> open(group, afterCleanUp, opener -> opener.openAgain(boot)));
   }
 
+  /** Deletes the files of machines that a skip has outdated first: Rule K4. */
   private CompletableFuture<Void> openKept(
-      int group, Callable<GroupOptions> options, boolean isCopy) {
+      int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy) {
+    AtomicReference<@Nullable GroupCheckpoints> listed = new AtomicReference<>();
+    Callable<GroupOptions> afterSkip =
+        () -> {
+          GroupCheckpoints kept = resources.storage().checkpoints(group);
+          if (kept != null && kept.markers().isLoading() && !StoredSkips.read(kept).isEmpty()) {
+            cleanUp.run();
+          }
+          listed.set(kept);
+          return options.call();
+        };
     return isCopy
         ? reserveBootCount()
-            .thenCompose(boot -> open(group, options, opener -> opener.openCopy(boot)))
-        : open(group, options, opener -> opener.open(false));
+            .thenCompose(
+                boot -> open(group, afterSkip, opener -> opener.with(listed.get()).openCopy(boot)))
+        : open(group, afterSkip, opener -> opener.with(listed.get()).open(false));
   }
 
   private CompletableFuture<Integer> reserveBootCount() {

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
 import io.github.skywalker.paxos.controllers.disk.WitnessLog;
 import io.github.skywalker.paxos.controllers.health.HeardCopies;
 import io.github.skywalker.paxos.controllers.masters.ClockWatch;
+import io.github.skywalker.paxos.controllers.masters.FirstMasters;
 import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
 import io.github.skywalker.paxos.controllers.masters.TieBreaker;
 import io.github.skywalker.paxos.core.ElectionLimit;
@@ -26,6 +27,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.NodeServices;
+import io.github.skywalker.paxos.group.PeerCopies;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
@@ -65,6 +67,7 @@ public final class NodeGroups {
   private final OpenGroups open;
   private final WitnessLog witnessLog;
   private final WitnessGroups witnessGroups;
+  private final FirstMasters firstMasters;
   private final ClockWatch clockWatch;
   private final HeartbeatLoop heartbeatLoop;
   final GroupHandlers handlers;
@@ -85,10 +88,13 @@ public final class NodeGroups {
     this.peers = peers;
     this.open = open;
     this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly);
+    PeerCopies copies = new HeardCopies(peers.hosted, peers.grants, clock);
+    this.firstMasters =
+        new FirstMasters(resources.nodeId(), clock, peers.grants, peers.heartbeats, copies);
     this.services =
         new NodeServices(
             resources,
-            peerServices(),
+            peerServices(copies),
             limits(),
             new Changes(),
             new ResultCounter(options.observer()),
@@ -141,7 +147,7 @@ public final class NodeGroups {
     return group != null && group.heartbeats().hasNews();
   }
 
-  private NodeServices.Peers peerServices() {
+  private NodeServices.Peers peerServices(PeerCopies copies) {
     return new NodeServices.Peers(
         peers.network,
         peers.grants,
@@ -155,7 +161,8 @@ public final class NodeGroups {
         peers.comparison,
         new HeardVersions(
             peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
-        new HeardCopies(peers.hosted, peers.grants, resources.clock()),
+        copies,
+        firstMasters,
         witnessLog,
         new PeerEvents(
             resources.loops().ofHeartbeats(), resources.loops().ofGroups(), resources.clock()),
@@ -269,6 +276,7 @@ public final class NodeGroups {
     if (!registry.isClosed()) {
       clockWatch.check();
       balancer.beat();
+      firstMasters.beat(monitors.links);
       witnessGroups.check();
     }
   }

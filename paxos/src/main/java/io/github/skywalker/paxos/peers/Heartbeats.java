@@ -269,6 +269,11 @@ public final class Heartbeats {
     masterPriority = priority;
   }
 
+  /** Returns the priority that the next heartbeats carry. Thread: any. */
+  public int masterPriority() {
+    return masterPriority;
+  }
+
   /**
    * Returns the peers that can become master, with their priorities, by node id: they are
    * connected, were heard from within the lease, do not close, and are no witnesses.

@@ -235,7 +235,7 @@ public final class PeerGroups {
     if (peers.values().stream().noneMatch(peer -> peer.groups.containsKey(group))) {
       reported.remove(group);
     }
-    changes.publish(group);
+    changes.peerChanged(group);
   }
 
   private HostedReplica take(Peer peer, Heartbeats.GroupProgress mark, long now) {
@@ -250,7 +250,7 @@ public final class PeerGroups {
       Integer group = mark.group(); // Boxed once for both tables.
       peer.groups.put(group, hosted);
       reported.add(group);
-      changes.publish(mark.group());
+      changes.peerChanged(mark.group());
       return hosted;
     }
     advance(peer, hosted, mark.chosenUpTo(), mark.storedUpTo(), now);
@@ -260,7 +260,7 @@ public final class PeerGroups {
     }
     hosted.setState(mark);
     if (before.participation() != mark.participation() || before.founders() != mark.founders()) {
-      changes.publish(mark.group());
+      changes.peerChanged(mark.group());
     } else {
       changes.progressed(mark.group());
     }

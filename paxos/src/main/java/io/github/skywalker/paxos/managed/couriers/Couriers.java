@@ -69,7 +69,7 @@ public final class Couriers {
     this.catalog = catalog;
     this.holds = holds;
     this.calls = calls;
-    this.due = view.subscribe("couriers").list(this::isDue);
+    this.due = view.subscribe("couriers").withoutPeers().list(this::isDue);
     this.budget =
         new DeliveryBudget(
             Math.max(MIN_BUDGET_BYTES, resources.options().maxBacklogBytes() / BACKLOG_PARTS));

@@ -45,7 +45,9 @@ public final class PreferenceWatch {
     this.leaseNanos = leaseNanos;
     this.balancer = balancer;
     this.outdated =
-        view.subscribe("preferences").list(id -> hasPreference(id) != withPreference.contains(id));
+        view.subscribe("preferences")
+            .withoutPeers()
+            .list(id -> hasPreference(id) != withPreference.contains(id));
   }
 
   /**

@@ -116,7 +116,7 @@ public final class LocalReplicas {
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
     this.deleted = new DeletedGroups(resources, tasks);
     unchecked.removeIf(deleted::isForgotten);
-    this.unsettled = view.subscribe("replicas").list(this::isUnsettled);
+    this.unsettled = view.subscribe("replicas").withoutPeers().list(this::isUnsettled);
     groups.present().forEach(unsettled::changed);
   }
 

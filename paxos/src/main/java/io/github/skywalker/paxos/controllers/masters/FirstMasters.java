@@ -1,0 +1,86 @@
+package io.github.skywalker.paxos.controllers.masters;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.paxos.group.FounderTurns;
+import io.github.skywalker.paxos.group.PeerCopies;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Chooses the first master of a new managed group among its {@link Candidates}, so that the balance
+ * need not hand the group over. The founders have the same heartbeats as a rule, and so agree.
+ * Otherwise two of them contend, as in any election. Rule N10.
+ *
+ * <p>Thread: any, unless a method says otherwise.
+ */
+public final class FirstMasters implements FounderTurns {
+  /** The state of the nodes at one heartbeat. */
+  private record Nodes(Candidates candidates, Set<Integer> catchingUp) {
+    synchronized List<Integer> candidatesAmong(Membership founders) {
+      return candidates.of(Candidates.idsOf(founders), Set.of());
+    }
+  }
+
+  private final int self;
+  private final Clock clock;
+  private final Grants grants;
+  private final Heartbeats heartbeats;
+  private final PeerCopies peers;
+
+  private volatile Nodes nodes = new Nodes(new Candidates(Map.of(), Distances.NONE), Set.of());
+
+  public FirstMasters(
+      int self, Clock clock, Grants grants, Heartbeats heartbeats, PeerCopies peers) {
+    this.self = self;
+    this.clock = clock;
+    this.grants = grants;
+    this.heartbeats = heartbeats;
+    this.peers = peers;
+  }
+
+  /** Reads the state of the nodes. Called after each heartbeat. Thread: heartbeat loop. */
+  public void beat(LinkWatch watch) {
+    Map<Integer, Integer> priorities = new TreeMap<>(heartbeats.successors(clock.nanos()));
+    if (heartbeats.masterPriority() != Heartbeats.CLOSING) {
+      priorities.put(self, heartbeats.masterPriority());
+    }
+    priorities.keySet().removeAll(watch.links().slow());
+    nodes =
+        new Nodes(
+            new Candidates(priorities, watch.distances().ifRelevant()), watch.links().catchingUp());
+  }
+
+  @Override
+  public List<Integer> of(int group, Membership founders) {
+    List<Integer> others = new ArrayList<>(grants.rolesOf(founders).full());
+    others.removeIf(node -> node != self && !runs(node));
+    List<Integer> order = new ArrayList<>(nodes.candidatesAmong(founders));
+    order.retainAll(others);
+    others.removeAll(order);
+    Collections.rotate(order, -group);
+    Collections.rotate(others, -group);
+    order.addAll(others);
+    return order;
+  }
+
+  /** A node whose log takes no writes stops voting in the catalog, too. */
+  @Override
+  public boolean isWorthAwaiting(int node, int group) {
+    return peers.executes(node, Catalog.GROUP)
+        && peers.find(node, Catalog.GROUP).votes()
+        && !nodes.catchingUp.contains(node)
+        && (peers.lacks(node, group) || peers.find(node, group).votes());
+  }
+
+  private boolean runs(int node) {
+    return grants.hears(node, clock.nanos()) && !grants.isDisconnected(node);
+  }
+}
