@@ -24,6 +24,11 @@ public final class Fabric {
     Envelope instead(int from, int to, Envelope message);
   }
 
+  /** Selects messages that are lost, by their hosts and content. */
+  public interface Loss {
+    boolean hits(int from, int to, Envelope message);
+  }
+
   private static final int MAX_FRAME_BYTES = 32 << 20;
 
   private final Scheduler scheduler;
@@ -42,9 +47,10 @@ public final class Fabric {
   private final IdleGroups idleGroups;
   private final CheckpointForger forger;
 
-  /** Replaces some of the learned values that nodes send; null if no value is replaced. */
+  /** Replaces some of the messages that nodes send; null if none is replaced. */
   private Falsifier wrongValues;
 
+  private Loss loss = (from, to, message) -> false;
   private long sentBytes;
 
   public Fabric(
@@ -181,7 +187,12 @@ public final class Fabric {
     connections.add(connection);
   }
 
-  /** Replaces some of the learned values that nodes send from now on. */
+  /** Loses some messages from now on, beside the random ones. */
+  public void lose(Loss selected) {
+    loss = selected;
+  }
+
+  /** Replaces some of the messages that nodes send from now on. */
   public void teach(Falsifier others) {
     wrongValues = others;
   }
@@ -244,7 +255,7 @@ public final class Fabric {
       figures.count("messages cut off");
       return;
     }
-    if (conditions.loses()) {
+    if (conditions.loses() || loss.hits(from, to, message)) {
       figures.count("messages lost");
       return;
     }

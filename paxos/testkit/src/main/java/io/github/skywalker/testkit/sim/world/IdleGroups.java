@@ -47,7 +47,11 @@ public final class IdleGroups {
 
   /** Called when a node sends a message. */
   void sent(int from, int to, Envelope message) {
-    if (isOfGroup(message)) {
+    if (message.hasAnnouncements()) {
+      for (int group : message.getAnnouncements().getGroupsList()) {
+        active(from, group, "an announcement to " + to);
+      }
+    } else if (isOfGroup(message)) {
       active(from, message.getGroup(), message.getMessageCase() + " to " + to);
     } else if (message.hasLinkProbe() && probing.containsKey(List.of(from, to))) {
       active(from, probing.get(List.of(from, to)), "a probe to " + to);

@@ -69,6 +69,9 @@ public enum Scenario {
   /** Connections fall silent, a node is paused, and a link is slow; see {@code SilencesRun}. */
   SILENCES,
 
+  /** A node hears of chosen values only through heartbeats; see {@code LossesRun}. */
+  LOSSES,
+
   /** Distant members count votes and confirm reads, while masters and members change. */
   LEARNERS,
 
@@ -190,6 +193,7 @@ public enum Scenario {
   public boolean hasManagedScript() {
     return this == CATALOGS
         || this == REPAIRS
+        || this == LOSSES
         || this == SILENCES
         || this == SIZES
         || this == ZONES
@@ -213,6 +217,7 @@ public enum Scenario {
   boolean hasDefaults() {
     return this == OUTAGES
         || this == LINKS
+        || this == LOSSES
         || this == SILENCES
         || this == SITES
         || this == COORDINATION
@@ -534,7 +539,7 @@ public enum Scenario {
               .part("disk", 0, 0.4);
 
       case VOLUMES -> withDefaults().part("segments", 0.6, 0.7).part("disk", 0, 0.2);
-      case OUTAGES -> withDefaults().part("segments", 1, 1);
+      case OUTAGES, LOSSES -> withDefaults().part("segments", 1, 1);
       case SITES ->
           withDefaults()
               .part("cluster", 0, 0.6)
@@ -708,6 +713,7 @@ public enum Scenario {
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
       case WITNESSES -> List.of("logs cleaned by witnesses");
+      case LOSSES -> List.of("steps of managed scripts", "messages lost");
       case SITES -> List.of("calls between sites");
       case SILENCES -> List.of("silent connections replaced");
       case LINKS -> List.of("kilobytes caught up over slow links");

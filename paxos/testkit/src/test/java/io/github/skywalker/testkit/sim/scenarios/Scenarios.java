@@ -101,6 +101,7 @@ public final class Scenarios {
       case OUTAGES -> scripted(cluster -> new OutagesRun(script, cluster).play());
       case COORDINATION -> scripted(cluster -> new CoordinationRun(script, cluster).play());
       case SILENCES -> scripted(cluster -> new SilencesRun(script, cluster).play());
+      case LOSSES -> scripted(cluster -> new LossesRun(script, cluster).play());
       case ZONES -> scripted(cluster -> new ZonesRun(script, cluster).play());
       case VOLUMES -> volumes();
       case MANAGED, RETURNS, FEEDS, MANAGED_WITNESSES -> managed();
