@@ -230,22 +230,41 @@ final class DecisionTest {
     }
   }
 
+  /** The places 0 and 2 differ and wait at a command. Place 1 needs a checkpoint to reach it. */
+  private static void failInADisputeWhileSecondLags(FaultyCounters lab) throws IOException {
+    lab.write("x", 1);
+    lab.cluster.stop(1);
+    lab.write("x", 99);
+    lab.doubling.add(0);
+    lab.write("x", FaultyCounters.DIGEST_INSTANCES);
+    Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
+    lab.doubling.clear();
+    lab.throwing.addAll(List.of(0, 1, 2));
+    lab.cluster.node(2).group("g").propose("bad".getBytes(UTF_8)).join();
+    lab.await(0, State.WAITING);
+    lab.start(1);
+    lab.await(1, State.SERVING);
+  }
+
+  @Test
+  void aSkipIsPossibleWhileOneMemberGetsNoCheckpointAndAnotherIsLost() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      failInADisputeWhileSecondLags(lab);
+      Set<Integer> named = Set.of(lab.cluster.id(0), lab.cluster.id(1));
+      lab.cluster.stop(0);
+
+      ClusterControl control = lab.cluster.node(2).control();
+      long instance = control.failedCommand(lab.group).join().instance();
+      ControlResult skip = control.skipCommand(lab.group, instance, 1, named).join();
+
+      assertEquals(Status.OK, skip.status(), skip.detail());
+    }
+  }
+
   @Test
   void aMemberThatGetsNoCheckpointInADisputeCanBeNamedInASkip() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
-      lab.write("x", 1);
-      lab.cluster.stop(1);
-      lab.write("x", 99);
-      lab.doubling.add(0);
-      lab.write("x", FaultyCounters.DIGEST_INSTANCES);
-      Wait.seconds(30).until(() -> lab.report(2).dispute().isPresent());
-      lab.doubling.clear();
-      lab.throwing.addAll(List.of(0, 1, 2));
-      lab.cluster.node(2).group("g").propose("bad".getBytes(UTF_8)).join();
-      lab.await(0, State.WAITING);
-      lab.start(1);
-      lab.await(1, State.SERVING);
-
+      failInADisputeWhileSecondLags(lab);
       ClusterControl control = lab.cluster.node(2).control();
       long instance = control.failedCommand(lab.group).join().instance();
       ControlResult refusal = control.skipCommand(lab.group, instance, 1, Set.of()).join();

@@ -206,8 +206,7 @@ public final class FailedCommands {
             "node "
                 + context.node()
                 + " does not vote in the group. Repeat the call on a member that does");
-      } else if (!ReplicaSurvey.read(answers)
-          .hasMajorityFailed(instance, context.node(), ableMembers(failure, answers))) {
+      } else if (!isMajorityStuck(failure, answers)) {
         end(
             Status.UNAVAILABLE,
             "no majority of the members has failed at the command. Start more of them. If a"
@@ -224,11 +223,17 @@ public final class FailedCommands {
       }
     }
 
-    /** Returns the full members that can reach the command. The operator has named the others. */
-    private List<Integer> ableMembers(MachineFailure failure, Map<Integer, MachinesTold> answers) {
-      return parts.roles().full().stream()
-          .filter(node -> !answers.containsKey(node) || !awaitsSkip(answers.get(node), failure))
-          .toList();
+    /** Whether most full members have failed at the command, or cannot reach it before a skip. */
+    private boolean isMajorityStuck(MachineFailure failure, Map<Integer, MachinesTold> answers) {
+      long stuck =
+          parts.roles().full().stream()
+              .filter(node -> node == context.node() || isStuck(answers.get(node), failure))
+              .count();
+      return 2 * stuck > parts.roles().full().size();
+    }
+
+    private boolean isStuck(@Nullable MachinesTold answer, MachineFailure failure) {
+      return answer != null && (answer.getFailedAt() == instance || awaitsSkip(answer, failure));
     }
 
     private @Nullable ControlResult refusal(List<Replica> replicas) {
