@@ -107,6 +107,20 @@ final class DecisionTest {
   }
 
   @Test
+  void aReplicaThatHasLeftTheMajoritySinceItsComparisonFetchesTheNamedState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      lab.doubling.add(1);
+      lab.write("x", 25);
+      lab.awaitCounts(49, 74, 37);
+      lab.doubling.clear();
+
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.awaitCounts(49, 49, 49);
+    }
+  }
+
+  @Test
   void aNodeWhoseStateWasReplacedCannotBeNamed() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);

@@ -84,6 +84,18 @@ final class GroupDigests {
     return found != null;
   }
 
+  /** See {@link StateComparison#differ}. */
+  boolean differ(int one, int other, long from) {
+    for (Map<Integer, NodeDigests> all : digests.tailMap(from, true).descendingMap().values()) {
+      NodeDigests first = all.get(one);
+      NodeDigests second = all.get(other);
+      if (first != null && second != null) {
+        return !first.digests().equals(second.digests());
+      }
+    }
+    return false;
+  }
+
   /**
    * Returns the difference after an instance, to be reported now; null if the last report was the
    * same, or there is no difference.

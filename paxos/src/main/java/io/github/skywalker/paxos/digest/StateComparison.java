@@ -257,6 +257,16 @@ public final class StateComparison {
     }
   }
 
+  /**
+   * Returns whether the newest digests that two nodes have for one instance differ.
+   *
+   * @param from the first instance that counts
+   */
+  public synchronized boolean differ(int group, int one, int other, long from) {
+    GroupDigests known = groups.get(group);
+    return known != null && known.differ(one, other, from);
+  }
+
   /** Forgets a group that was removed from this node. */
   public synchronized void forget(int group) {
     groups.remove(group);

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.life.DisputeState;
 import io.github.skywalker.paxos.life.Evidence;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,7 @@ public final class Disputes {
   private final GroupContext context;
   private final LifeLoop life;
   private final ReplicaSurvey survey;
+  private final StateComparison comparison;
   private final MemberRoles roles;
 
   /** Null if the node keeps its data in memory, or the nodes answer no surveys. */
@@ -46,11 +49,13 @@ public final class Disputes {
       GroupContext context,
       LifeLoop life,
       ReplicaSurvey survey,
+      StateComparison comparison,
       MemberRoles roles,
       @Nullable GroupCheckpoints kept) {
     this.context = context;
     this.life = life;
     this.survey = survey;
+    this.comparison = comparison;
     this.roles = roles;
     this.kept = kept;
   }
@@ -262,7 +267,7 @@ public final class Disputes {
     }
     // Without different digests, only an exception speaks against a replica that answers.
     List<Integer> alike =
-        known.isOpen() ? known.keepersWith(node) : nodes(answers, each -> !isOverruled(each));
+        known.isOpen() ? equalTo(node, known) : nodes(answers, each -> !isOverruled(each));
     List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
     if (lagBehindAllLogs(keepers, answers)) {
       return cannotCatchUp(node);
@@ -293,6 +298,17 @@ public final class Disputes {
             new Decision(known.decision().round() + 1, node, instance, keepers, passed, digests),
             null));
     return announce(node, files);
+  }
+
+  /**
+   * Returns a node and the others with its state. A comparison with a majority remains the evidence
+   * when later ones have none, but a restart or a further fault may have divided that majority.
+   */
+  private List<Integer> equalTo(int node, DisputeState known) {
+    long from = Objects.requireNonNull(known.evidence()).instance();
+    return known.keepersWith(node).stream()
+        .filter(each -> !comparison.differ(context.options().id(), node, each, from))
+        .toList();
   }
 
   /** Waits until the decision is on the disk, and the running replicas know it. */

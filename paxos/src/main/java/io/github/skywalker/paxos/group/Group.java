@@ -333,7 +333,13 @@ public final class Group {
   }
 
   public Disputes disputes() {
-    return new Disputes(context, life, survey, roles(), services.canRepair() ? kept : null);
+    return new Disputes(
+        context,
+        life,
+        survey,
+        services.peers().comparison(),
+        roles(),
+        services.canRepair() ? kept : null);
   }
 
   public FailedCommands failedCommands() {
