@@ -36,12 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 @VirtualTime
 final class CreationCostTest {
   private static final int GROUPS = 36;
-  private static final Duration LEASE = Duration.ofSeconds(1);
 
   private final Multiset<String> steps = TreeMultiset.create();
   private final Multiset<String> visits = TreeMultiset.create();
   private final List<String> missed = new ArrayList<>();
   private final List<Runnable> heldOpenings = new ArrayList<>();
+  private Duration lease = Duration.ofSeconds(1);
   private Set<Integer> witnesses = Set.of();
   private IntUnaryOperator priorities = place -> 1;
   private ManagedCluster cluster;
@@ -81,6 +81,18 @@ final class CreationCostTest {
   }
 
   @Test
+  void theFoundersAgreeAlsoBeforeTheirNextHeartbeat() throws IOException {
+    lease = Duration.ofSeconds(5);
+    found(3);
+
+    awaitAll(createAndWrite(GROUPS));
+    settle();
+
+    assertEquals(List.of(12, 12, 12), mastersByPlace());
+    assertOneElectionForEachGroup();
+  }
+
+  @Test
   void aWitnessHasNoTurn() throws IOException {
     witnesses = Set.of(2);
     start(3);
@@ -98,7 +110,7 @@ final class CreationCostTest {
     holdOpenings();
 
     var results = createAndWrite(GROUPS);
-    VirtualBed.pass(LEASE.multipliedBy(3).dividedBy(4));
+    VirtualBed.pass(lease.multipliedBy(3).dividedBy(4));
     releaseOpenings();
     awaitAll(results);
     settle();
@@ -113,7 +125,7 @@ final class CreationCostTest {
     holdOpenings();
 
     var results = createAndWrite(GROUPS);
-    VirtualBed.pass(LEASE.multipliedBy(2));
+    VirtualBed.pass(lease.multipliedBy(2));
 
     assertTrue(results.stream().allMatch(CompletableFuture::isDone));
     awaitAll(results);
@@ -124,13 +136,13 @@ final class CreationCostTest {
     start(3);
     holdOpenings();
     var results = createAndWrite(GROUPS);
-    VirtualBed.pass(LEASE.dividedBy(10));
+    VirtualBed.pass(lease.dividedBy(10));
     assertFalse(results.stream().allMatch(CompletableFuture::isDone));
 
     cluster.worlds.get(2).loses = message -> message.getGroup() > Catalog.GROUP;
     releaseOpenings();
     cluster.stop(2);
-    VirtualBed.pass(LEASE.multipliedBy(6).dividedBy(10));
+    VirtualBed.pass(lease.multipliedBy(6).dividedBy(10));
 
     assertTrue(results.stream().allMatch(CompletableFuture::isDone));
     awaitAll(results);
@@ -162,6 +174,12 @@ final class CreationCostTest {
   }
 
   private void start(int nodes) throws IOException {
+    found(nodes);
+    settle();
+    List.of(steps, visits).forEach(Multiset::clear);
+  }
+
+  private void found(int nodes) throws IOException {
     cluster = new ManagedCluster(directory, nodes);
     cluster.probe = new Counter();
     cluster.witnesses = witnesses;
@@ -170,20 +188,18 @@ final class CreationCostTest {
       cluster.worlds.put(place, new HookedWorld());
       cluster.nodeOptions =
           node ->
-              node.lease(LEASE)
-                  .heartbeatPeriod(LEASE.dividedBy(5))
+              node.lease(lease)
+                  .heartbeatPeriod(lease.dividedBy(5))
                   .learnPeriod(Duration.ofHours(1))
                   .masterPriority(priority);
       cluster.start(place);
     }
     cluster.runningNodes().forEach(node -> node.ready().join());
-    settle();
-    List.of(steps, visits).forEach(Multiset::clear);
   }
 
   /** Lets the balancer hand over the groups that it wants elsewhere. */
-  private static void settle() {
-    VirtualBed.pass(LEASE.multipliedBy(6));
+  private void settle() {
+    VirtualBed.pass(lease.multipliedBy(6));
   }
 
   private void holdOpenings() {

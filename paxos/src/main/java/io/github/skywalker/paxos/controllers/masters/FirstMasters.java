@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Chooses the first master of a new managed group among its {@link Candidates}, so that the balance
@@ -22,8 +23,12 @@ import java.util.TreeMap;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class FirstMasters implements FounderTurns {
-  /** The state of the nodes at one heartbeat. */
-  private record Nodes(Candidates candidates, Set<Integer> catchingUp) {
+  /**
+   * The state of the nodes at one heartbeat.
+   *
+   * @param heard this node, and the peers whose priorities it knew
+   */
+  private record Nodes(Set<Integer> heard, Candidates candidates, Set<Integer> catchingUp) {
     synchronized List<Integer> candidatesAmong(Membership founders) {
       return candidates.of(Candidates.idsOf(founders), Set.of());
     }
@@ -35,7 +40,8 @@ public final class FirstMasters implements FounderTurns {
   private final Heartbeats heartbeats;
   private final PeerCopies peers;
 
-  private volatile Nodes nodes = new Nodes(new Candidates(Map.of(), Distances.NONE), Set.of());
+  private volatile Nodes nodes =
+      new Nodes(Set.of(), new Candidates(Map.of(), Distances.NONE), Set.of());
 
   public FirstMasters(
       int self, Clock clock, Grants grants, Heartbeats heartbeats, PeerCopies peers) {
@@ -53,16 +59,23 @@ public final class FirstMasters implements FounderTurns {
       priorities.put(self, heartbeats.masterPriority());
     }
     priorities.keySet().removeAll(watch.links().slow());
+    Set<Integer> heard = new TreeSet<>(heartbeats.reports(clock.nanos()).keySet());
+    heard.add(self);
     nodes =
         new Nodes(
-            new Candidates(priorities, watch.distances().ifRelevant()), watch.links().catchingUp());
+            heard,
+            new Candidates(priorities, watch.distances().ifRelevant()),
+            watch.links().catchingUp());
   }
 
   @Override
   public List<Integer> of(int group, Membership founders) {
     List<Integer> others = new ArrayList<>(grants.rolesOf(founders).full());
     others.removeIf(node -> node != self && !runs(node));
-    List<Integer> order = new ArrayList<>(nodes.candidatesAmong(founders));
+    Nodes known = nodes;
+    // A founder that was first heard since then would count as no candidate.
+    boolean areKnown = known.heard.containsAll(others);
+    List<Integer> order = new ArrayList<>(areKnown ? known.candidatesAmong(founders) : others);
     order.retainAll(others);
     others.removeAll(order);
     Collections.rotate(order, -group);
