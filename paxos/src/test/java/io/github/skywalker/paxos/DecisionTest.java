@@ -193,6 +193,26 @@ final class DecisionTest {
   }
 
   @Test
+  void aNewMemberDoesNotExecuteTheLogOfAnOverruledOne() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
+      lab.start(3);
+      lab.cluster.node(3).ready().join();
+      outvoteThird(lab);
+      lab.doubling.add(3);
+      assertEquals(Status.OK, lab.resolve(0, 2).status());
+      lab.cluster.stop(2);
+
+      lab.cluster.catalog(0).setReplicas("g", 4).join();
+      Wait.seconds(15).until(() -> lab.cluster.node(3).groups().contains(lab.group));
+      Wait.slowly(3, "no values").throughout(() -> lab.report(3).appliedUpTo() == 0);
+
+      lab.start(2);
+      Wait.seconds(90).until(() -> lab.report(3).membership().contains(lab.cluster.id(3)));
+      assertEquals(12, lab.read(3));
+    }
+  }
+
+  @Test
   void withoutCheckpointsAReplicaServesIfItsLogYieldsTheNamedState() throws IOException {
     try (FaultyCounters lab = FaultyCounters.withoutCheckpoints(directory)) {
       outvoteThird(lab);

@@ -82,7 +82,7 @@ public final class CatchUpServer {
 
   /** Answers a request with the values of a replica, except those that are on their way. */
   synchronized void serve(Source group, int node, Learned answer) {
-    if (offersNamedState(group, node, answer.first())) {
+    if (withholdsLog(group, node, answer.first())) {
       return;
     }
     Receiver to = new Receiver(group.id(), node);
@@ -102,7 +102,7 @@ public final class CatchUpServer {
 
   /** Answers a request from the log. */
   synchronized void serve(Source group, int node, long from, long upTo) {
-    if (!offersNamedState(group, node, from)) {
+    if (!withholdsLog(group, node, from)) {
       Receiver to = new Receiver(group.id(), node);
       readLater(group, to, asked(to, from), upTo);
     }
@@ -110,19 +110,27 @@ public final class CatchUpServer {
 
   /**
    * Offers a new replica a checkpoint from after the last decision, because its machines may get
-   * another state from the log than the named one. Returns whether it does. Rule H10.
+   * another state from the log than the named one. An overruled replica leaves the request to the
+   * next member. Rule H10.
+   *
+   * @return whether the request must not be answered from the log
    */
-  private boolean offersNamedState(Source group, int node, long from) {
+  private boolean withholdsLog(Source group, int node, long from) {
     LifeView life = group.life().view();
     Decision decision = life.dispute().decision();
     GroupCheckpointing checkpointing = group.checkpointing();
     if (from > 1
         || decision.round() == 0
         || checkpointing == null
-        || checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
-        || !life.offersState()
-        || life.isRebuilding()
         || group.grants().isWitness(node)) {
+      return false;
+    }
+    if (life.dispute().isOverruled()) {
+      return decision.named() == null && !decision.keepers().contains(node);
+    }
+    if (checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
+        || !life.offersState()
+        || life.isRebuilding()) {
       return false;
     }
     pace.execute(BackgroundJob.CATCH_UP, () -> checkpointing.sending().offer(node, from));
