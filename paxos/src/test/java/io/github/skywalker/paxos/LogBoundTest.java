@@ -99,7 +99,10 @@ final class LogBoundTest {
   private void startCluster() throws IOException {
     cluster = new ManagedCluster(directory, 3);
     cluster.managedOptions =
-        managed -> managed.groupType("counter", group -> group.machine(new Counter()));
+        managed ->
+            managed
+                .groupType("counter", group -> group.machine(new Counter()))
+                .groupType("plain", group -> group.machine(command -> null));
     for (int place = 0; place < 3; place++) {
       cluster.worlds.put(place, world());
     }
@@ -256,8 +259,10 @@ final class LogBoundTest {
           }
           return null;
         };
-    write(4 * ROUNDS_FOR_BOUND);
-    awaitBoundedLog(0);
+    for (int step = 0; step < 3; step++) { // Each step outdates values of all groups.
+      write(2 * ROUNDS_FOR_BOUND);
+      awaitBoundedLog(0);
+    }
     cluster.stop(0);
     assertTrue(checkpoints.get() >= 2 * GROUPS, checkpoints + " checkpoints");
     assertTrue(4 * syncs.get() <= checkpoints.get(), syncs + " syncs for " + checkpoints);
@@ -328,6 +333,19 @@ final class LogBoundTest {
         .node(0)
         .groups()
         .forEach(id -> cluster.node(0).control().local().resumeLogCleaner(id).join());
+
+    awaitBoundedLog(0);
+  }
+
+  @Test
+  void anIdleGroupWithoutCheckpointsDoesNotKeepTheLogOfTheOthers() throws IOException {
+    startCluster();
+    cluster.catalog(0).createGroup("plain", "plain", 3).join();
+    for (int i = 0; i < SEGMENT_BYTES / 500_000; i++) {
+      assertEquals(Status.OK, client.group("plain").propose(new byte[500_000]).join().status());
+    }
+
+    write(5 * ROUNDS_FOR_BOUND);
 
     awaitBoundedLog(0);
   }
