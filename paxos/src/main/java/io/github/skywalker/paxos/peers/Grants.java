@@ -32,7 +32,7 @@ public final class Grants {
   /** Stands for a time that never comes. Check for it before subtracting times. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  private static final int MAX_SHARED_BOOTS = 1_024;
+  private static final int MAX_SHARED_BOOTS = 64;
 
   /** A grant, given or held. */
   private static class Timed {
