@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The founding members, state machines, limits and timing of one group on one node.
@@ -51,7 +52,7 @@ public final class GroupOptions {
   private static final SharedValues<Settings, Settings> SHARED = new SharedValues<>(same -> same);
 
   private final int id;
-  private final Optional<Membership> membership;
+  private final @Nullable Membership membership;
   private final List<Member> followed;
   private final List<StateMachine> machines;
   private final List<MasterListener> masterListeners;
@@ -61,7 +62,7 @@ public final class GroupOptions {
 
   private GroupOptions(Builder builder) {
     this.id = builder.id;
-    this.membership = builder.membership;
+    this.membership = builder.membership.orElse(null);
     this.followed = builder.followed;
     this.machines = List.copyOf(builder.machines);
     this.masterListeners = List.copyOf(builder.masterListeners);
@@ -119,7 +120,7 @@ public final class GroupOptions {
    * founding members.
    */
   public Optional<Membership> membership() {
-    return membership;
+    return Optional.ofNullable(membership);
   }
 
   /**

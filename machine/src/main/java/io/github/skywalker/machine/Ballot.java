@@ -21,6 +21,29 @@ public record Ballot(long epoch, long round, int node, int boot) implements Comp
   /** Lower than every ballot that a proposer uses. Stands for "no promise yet". */
   public static final Ballot ZERO = new Ballot(0, 0, 0, 0);
 
+  private static final int RECENT_BITS = 10;
+
+  /** Needs no lock, because a ballot is immutable, and any element may be replaced. */
+  private static final @Nullable Ballot[] RECENT = new Ballot[1 << RECENT_BITS];
+
+  /**
+   * Returns a ballot that was decoded. It is usually the same object as in an earlier call, because
+   * the groups of a master have few different ballots. Thread: any.
+   */
+  public static Ballot shared(long epoch, long round, int node, int boot) {
+    int slot = (hashOf(epoch, round, node, boot) * 0x9E3779B1) >>> (Integer.SIZE - RECENT_BITS);
+    Ballot known = RECENT[slot];
+    if (known == null
+        || known.round != round
+        || known.node != node
+        || known.epoch != epoch
+        || known.boot != boot) {
+      known = new Ballot(epoch, round, node, boot);
+      RECENT[slot] = known;
+    }
+    return known;
+  }
+
   @Override
   public int compareTo(Ballot other) {
     int order = Long.compare(epoch, other.epoch);
@@ -48,6 +71,10 @@ public record Ballot(long epoch, long round, int node, int boot) implements Comp
 
   @Override
   public int hashCode() {
+    return hashOf(epoch, round, node, boot);
+  }
+
+  private static int hashOf(long epoch, long round, int node, int boot) {
     return ((Long.hashCode(epoch) * 31 + Long.hashCode(round)) * 31 + node) * 31 + boot;
   }
 

@@ -39,6 +39,8 @@ public final class BuiltInState {
     SKIP
   }
 
+  private static final List<Verdict> EXECUTE_ONE = Collections.nCopies(1, Verdict.EXECUTE);
+
   private final OriginTable origins = new OriginTable();
   private Membership founding;
   private Membership membership;
@@ -190,7 +192,8 @@ public final class BuiltInState {
         return List.copyOf(verdicts);
       }
     }
-    return Collections.nCopies(entries.size(), Verdict.EXECUTE); // The usual case needs no array.
+    // The usual case needs no array.
+    return entries.size() == 1 ? EXECUTE_ONE : Collections.nCopies(entries.size(), Verdict.EXECUTE);
   }
 
   private Verdict judge(Entry entry) {

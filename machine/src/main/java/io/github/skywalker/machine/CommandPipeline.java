@@ -137,8 +137,7 @@ final class CommandPipeline {
     versions.requireSupported(next);
 
     Commands commands = Commands.of(value.entries(), verdicts);
-    BitSet skipped = new BitSet(0);
-    skips.mark(instance, commands.verdicts(), skipped);
+    BitSet skipped = skips.indexesIn(instance, commands.verdicts());
     boolean hasSteps = noteWrapped(value.entries(), verdicts);
     if (hasSteps && feed.contains(instance)) {
       commands = FeedPass.withoutSteps(commands);

@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.SmallLists;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -29,20 +30,23 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
       return new Commands(chosen, judged, List.of());
     }
     int most = 0;
+    boolean hasRuns = false;
     for (int i = 0; i < chosen.size(); i++) {
-      most += chosen.get(i).machine() == Entry.RUN ? RunEntry.count(chosen.get(i)) : 1;
+      boolean isRun = chosen.get(i).machine() == Entry.RUN;
+      most += isRun ? RunEntry.count(chosen.get(i)) : 1;
+      hasRuns |= isRun;
     }
     List<Entry> entries = new ArrayList<>(most);
-    List<Verdict> verdicts = new ArrayList<>(most);
-    List<Span> spans = new ArrayList<>(chosen.size());
+    List<Verdict> verdicts = hasRuns ? new ArrayList<>(most) : judged;
+    List<Span> spans = List.of();
     for (int i = 0; i < chosen.size(); i++) {
       Entry entry = chosen.get(i);
       if (entry.isOfSession() && judged.get(i) == Verdict.EXECUTE) {
-        spans.add(unwrap(entry, entries));
+        spans = SmallLists.grown(spans, unwrap(entry, entries));
       } else {
         entries.add(entry);
       }
-      while (verdicts.size() < entries.size()) {
+      while (hasRuns && verdicts.size() < entries.size()) {
         verdicts.add(judged.get(i));
       }
     }
@@ -91,7 +95,7 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
    * @param count the number of entries in the value
    */
   @Nullable Object[] byEntry(@Nullable Object[] outputs, int count) {
-    if (spans.isEmpty()) {
+    if (!hasRuns()) {
       return outputs;
     }
     @Nullable Object[] joined = new @Nullable Object[count];
@@ -109,5 +113,14 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
     }
     System.arraycopy(outputs, command, joined, entry, count - entry);
     return joined;
+  }
+
+  private boolean hasRuns() {
+    for (int i = 0; i < spans.size(); i++) {
+      if (spans.get(i).isRun) {
+        return true;
+      }
+    }
+    return false;
   }
 }

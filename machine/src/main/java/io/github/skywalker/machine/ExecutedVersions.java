@@ -62,7 +62,10 @@ final class ExecutedVersions {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Storing the same reference is work for the collector.
   void set(MachineVersions versions) {
-    reached = versions;
+    if (reached != versions) {
+      reached = versions;
+    }
   }
 }

@@ -1,6 +1,6 @@
 package io.github.skywalker.machine;
 
-import java.util.LinkedList;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +21,8 @@ final class LogGate {
 
   private final Executor loop;
 
-  /** The first task that waits for the log, and all later tasks. */
-  @SuppressWarnings("JdkObsolete") // An empty ArrayDeque would keep the array of a burst.
-  private final Queue<Runnable> held = new LinkedList<>();
+  /** The first task that waits for the log, and all later tasks; null if there is none. */
+  private @Nullable Queue<Runnable> held;
 
   private volatile long loggedUpTo = Long.MAX_VALUE;
   private boolean abandoned;
@@ -34,8 +33,9 @@ final class LogGate {
 
   /** Runs a task on the loop, after all earlier ones. */
   void execute(Runnable task) {
-    Runnable admitted = held.isEmpty() ? admit(task) : null;
+    Runnable admitted = held == null ? admit(task) : null;
     if (admitted == null) {
+      held = held == null ? new ArrayDeque<>(2) : held;
       held.add(task);
     } else {
       loop.execute(admitted);
@@ -68,12 +68,13 @@ final class LogGate {
   }
 
   private void release() {
-    while (!held.isEmpty()) {
+    while (held != null) {
       Runnable admitted = admit(held.element());
       if (admitted == null) {
         return;
       }
       held.remove();
+      held = held.isEmpty() ? null : held;
       loop.execute(admitted);
     }
   }

@@ -121,7 +121,7 @@ record MachinePass(
               group,
               instance,
               entry.node(),
-              payloads.of(entry),
+              count == 1 ? entry.payload() : payloads.of(entry),
               now,
               version,
               marks.isDiskFull(),

@@ -161,7 +161,7 @@ final class MachineRunner {
       ValueOutputs large) {
     List<Entry> entries = value.entries();
     @Nullable Object[] outputs = NO_OUTPUTS;
-    applying = callers;
+    applying = callers.size() == 0 ? null : callers;
     try {
       outputs = pipeline.execute(instance, time, value, verdicts, skips, large);
     } catch (MachineFailedException failed) {

@@ -40,44 +40,61 @@ final class OpenSessions {
   /** The facts that decide which session ends next. */
   record Use(long id, long owner, long usedAt) {}
 
+  /**
+   * The parked sessions.
+   *
+   * @param byTurn the key is the turn and the id of a session; the values are its time and its
+   *     owner
+   * @param byId the key is the id of a session; the values are its turn and its last number
+   */
+  private record Parked(RequestRows byTurn, RequestRows byId) {}
+
   private final StoredResults store;
 
   /** Identifies the group in the store, which must not keep this object from being collected. */
   private final Object group = new Object();
 
-  /**
-   * All of them were used later than the parked ones. A map with fewer than two may be immutable.
-   */
+  /** The recent sessions were used later than the parked ones. A single one needs no map. */
+  private @Nullable Session single;
+
+  /** Immutable while it is empty. It is empty while there is a {@link #single} session. */
   private Map<Long, Session> recent = Map.of();
 
-  /** The key is the turn and the id of a parked session. The values are its time and its owner. */
-  private final RequestRows byTurn;
-
-  /** The key is the id of a parked session. The values are its turn and its last number. */
-  private final RequestRows byId;
+  /** Null until a session is parked. */
+  private @Nullable Parked parked;
 
   private long lastTurn;
 
-  /** The first row of {@link #byTurn}; null if it was not read yet. Each value asks for it. */
+  /**
+   * The first row of {@link Parked#byTurn}; null if it was not read yet. Each value asks for it.
+   */
   private @Nullable Use oldestParked;
 
   OpenSessions(StoredResults store) {
     this.store = store;
-    this.byTurn = new RequestRows(store.requestPages);
-    this.byId = new RequestRows(store.requestPages);
+  }
+
+  private Parked parked() {
+    if (parked == null) {
+      parked = new Parked(new RequestRows(store.requestPages), new RequestRows(store.requestPages));
+    }
+    return parked;
   }
 
   int size() {
-    return recent.size() + byId.size();
+    return (single == null ? recent.size() : 1) + (parked == null ? 0 : parked.byId.size());
   }
 
   /** Adds a session with a new id, as the most recently used one. */
   Session add(long id, long owner) {
     Session session = new Session(id, owner, store.resultsOf(group, id));
+    if (single != null) {
+      recent = inOrderOfUse(Map.of(single.id, single));
+      single = null;
+    }
     if (recent.isEmpty()) {
-      recent = Map.of(id, session);
+      single = session;
     } else {
-      recent = recent.size() == 1 ? inOrderOfUse(recent) : recent;
       recent.put(id, session);
     }
     return session;
@@ -85,10 +102,10 @@ final class OpenSessions {
 
   /** Makes a session the most recently used one, and returns it; null if it does not exist. */
   @Nullable Session use(long id) {
-    Session session = recent.get(id);
-    Row ofId = session == null ? byId.remove(keyOf(id)) : null;
+    Session session = single != null && single.id == id ? single : recent.get(id);
+    Row ofId = session == null && parked != null ? parked.byId.remove(keyOf(id)) : null;
     if (ofId != null) {
-      Row ofTurn = requireNonNull(byTurn.remove(new RequestId(ofId.instance(), id)));
+      Row ofTurn = requireNonNull(parked().byTurn.remove(new RequestId(ofId.instance(), id)));
       oldestParked = null;
       session = add(id, ofTurn.output());
       session.usedAt = ofTurn.instance();
@@ -100,7 +117,8 @@ final class OpenSessions {
   /** Removes a session that exists, and frees its results. */
   void end(long id) {
     Session session = requireNonNull(use(id));
-    if (recent.size() == 1) {
+    if (recent.size() <= 1) {
+      single = null;
       recent = Map.of();
     } else {
       recent.remove(id);
@@ -122,8 +140,10 @@ final class OpenSessions {
       Iterator<Session> oldest = recent.values().iterator();
       Session session = oldest.next();
       oldest.remove();
-      byTurn.put(new Row(new RequestId(++lastTurn, session.id), session.usedAt, session.owner));
-      byId.put(new Row(keyOf(session.id), lastTurn, session.lastSequence));
+      parked()
+          .byTurn
+          .put(new Row(new RequestId(++lastTurn, session.id), session.usedAt, session.owner));
+      parked().byId.put(new Row(keyOf(session.id), lastTurn, session.lastSequence));
       session.results.park();
     }
     if (hasGrown) { // A map never shrinks.
@@ -139,11 +159,11 @@ final class OpenSessions {
 
   /** Returns the least recently used session. There must be one. */
   Use oldest() {
-    if (byTurn.isEmpty()) {
-      return useOf(recent.values().iterator().next());
+    if (parked == null || parked.byTurn.isEmpty()) {
+      return useOf(single != null ? single : recent.values().iterator().next());
     }
     if (oldestParked == null) {
-      oldestParked = useOf(byTurn.first());
+      oldestParked = useOf(parked().byTurn.first());
     }
     return oldestParked;
   }
@@ -151,19 +171,27 @@ final class OpenSessions {
   /** Returns all sessions, the least recently used one first. */
   Stream<Use> uses() {
     return Stream.concat(
-        byTurn.all().map(OpenSessions::useOf), recent.values().stream().map(OpenSessions::useOf));
+        parkedRows().map(OpenSessions::useOf), recentOnes().map(OpenSessions::useOf));
   }
 
   /** Like {@link #uses}, with the whole states, which must not be changed. */
   Stream<Session> states() {
-    return Stream.concat(byTurn.all().map(this::stateOf), recent.values().stream());
+    return Stream.concat(parkedRows().map(this::stateOf), recentOnes());
+  }
+
+  private Stream<Row> parkedRows() {
+    return parked == null ? Stream.empty() : parked.byTurn.all();
+  }
+
+  private Stream<Session> recentOnes() {
+    return single != null ? Stream.of(single) : recent.values().stream();
   }
 
   private Session stateOf(Row ofTurn) {
     Use use = useOf(ofTurn);
     Session session = new Session(use.id, use.owner, store.parkedResultsOf(group, use.id));
     session.usedAt = use.usedAt;
-    session.lastSequence = requireNonNull(byId.get(keyOf(use.id))).output();
+    session.lastSequence = requireNonNull(parked().byId.get(keyOf(use.id))).output();
     return session;
   }
 

@@ -74,7 +74,7 @@ final class SessionTable {
     final Commands due;
 
     private final long instance;
-    private final List<Decision> decisions;
+    private final Decision[] decisions;
 
     /** The large outputs that are stored. */
     private Map<HeldBytes, byte[]> copies = Map.of();
@@ -82,15 +82,19 @@ final class SessionTable {
     /** Decides which commands are executed. */
     Pass(long instance, long time, Commands commands) {
       this.instance = instance;
-      this.decisions = new ArrayList<>(commands.spans().size());
-      BitSet skipped = new BitSet();
-      for (Span span : commands.spans()) {
+      this.decisions = new Decision[commands.spans().size()];
+      BitSet skipped = null;
+      for (int i = 0; i < decisions.length; i++) {
+        Span span = commands.spans().get(i);
         Decision decision = decide(span, time);
-        decisions.add(decision);
+        decisions[i] = decision;
         boolean executes = decision.ofAll == null && span.step().machine() != Entry.TOMBSTONE;
-        skipped.set(span.first(), executes ? span.first() + decision.repeated : span.end());
+        if (!executes || decision.repeated > 0) {
+          skipped = skipped == null ? new BitSet() : skipped;
+          skipped.set(span.first(), executes ? span.first() + decision.repeated : span.end());
+        }
       }
-      this.due = commands.without(skipped);
+      this.due = skipped == null ? commands : commands.without(skipped);
     }
 
     private Decision decide(Span span, long time) {

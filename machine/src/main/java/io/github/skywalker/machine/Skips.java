@@ -11,6 +11,8 @@ import java.util.List;
  * log, so the machines must get this list before they reach the command. Immutable.
  */
 public record Skips(List<Skip> all) {
+  private static final BitSet NO_INDEXES = new BitSet(0);
+
   /** No command is skipped. */
   public static final Skips NONE = new Skips(List.of());
 
@@ -42,7 +44,7 @@ public record Skips(List<Skip> all) {
       }
       all.add(next);
     }
-    return new Skips(all);
+    return all.isEmpty() ? NONE : new Skips(all);
   }
 
   /** Returns the bytes for {@link #decode}. */
@@ -72,8 +74,12 @@ public record Skips(List<Skip> all) {
     return !all.isEmpty() && all.stream().anyMatch(skip -> skip.spans(instance));
   }
 
-  /** Sets the indexes of the skipped {@link Commands} of a value, which have these verdicts. */
-  void mark(long instance, List<Verdict> verdicts, BitSet skipped) {
+  /**
+   * Returns the indexes of the skipped {@link Commands} of a value, which have these verdicts. The
+   * caller must not change them.
+   */
+  BitSet indexesIn(long instance, List<Verdict> verdicts) {
+    BitSet skipped = all.isEmpty() ? NO_INDEXES : new BitSet();
     for (int k = 0; k < all.size(); k++) {
       Skip skip = all.get(k);
       for (int i = 0, command = 0; skip.instance() == instance && i < verdicts.size(); i++) {
@@ -82,5 +88,6 @@ public record Skips(List<Skip> all) {
         }
       }
     }
+    return skipped;
   }
 }

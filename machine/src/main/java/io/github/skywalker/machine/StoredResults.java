@@ -1,11 +1,13 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.storage.disk.PageFile;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,8 +82,10 @@ public final class StoredResults {
 
   /** The results of one session, by sequence number. Any of them may disappear at any time. */
   final class OfSession {
-    private final ResultQueue ofLarge = new ResultQueue();
-    private final ResultQueue ofSmall = new ResultQueue();
+    /** Null until the session has a large result. */
+    private @Nullable Share ofLarge;
+
+    private final Share ofSmall = new Share(this);
 
     private final Object group;
     private final long id;
@@ -105,7 +109,7 @@ public final class StoredResults {
     }
 
     private boolean isEmpty() {
-      return ofLarge.isEmpty() && ofSmall.isEmpty();
+      return (ofLarge == null || ofLarge.isEmpty()) && ofSmall.isEmpty();
     }
 
     /** Called when newer results have displaced some of these. */
@@ -118,10 +122,11 @@ public final class StoredResults {
     /** Adds one result for consecutive sequence numbers, which are higher than all before. */
     void put(long first, int count, SessionResult result) {
       synchronized (StoredResults.this) {
-        if (outputBytes(result) > SMALL_OUTPUT_BYTES) {
-          large.put(this, ofLarge, first, count, result);
+        if (bytesOf(result.output()) > SMALL_OUTPUT_BYTES) {
+          ofLarge = ofLarge == null ? new Share(this) : ofLarge;
+          large.put(ofLarge, first, count, result);
         } else {
-          small.put(this, ofSmall, first, count, result);
+          small.put(ofSmall, first, count, result);
         }
       }
     }
@@ -129,13 +134,15 @@ public final class StoredResults {
     @Nullable SessionResult get(long sequence) {
       synchronized (StoredResults.this) {
         SessionResult found = ofSmall.get(sequence);
-        return found != null ? found : ofLarge.get(sequence);
+        return found != null || ofLarge == null ? found : ofLarge.get(sequence);
       }
     }
 
     void forgetUpTo(long sequence) {
       synchronized (StoredResults.this) {
-        large.forgetUpTo(ofLarge, sequence);
+        if (ofLarge != null) {
+          large.forgetUpTo(ofLarge, sequence);
+        }
         small.forgetUpTo(ofSmall, sequence);
       }
     }
@@ -144,62 +151,113 @@ public final class StoredResults {
       synchronized (StoredResults.this) {
         SortedMap<Long, SessionResult> all = new TreeMap<>();
         ofSmall.copyTo(all);
-        ofLarge.copyTo(all);
+        if (ofLarge != null) {
+          ofLarge.copyTo(all);
+        }
         return all;
       }
     }
   }
 
-  /** Results with a common bound. Guarded by the store. */
+  /** The results of one session in one pool. Guarded by the store. */
+  private static final class Share extends ResultQueue {
+    final OfSession session;
+
+    /** The number of its newest result among all results of the pool. */
+    long newest;
+
+    /**
+     * An earlier value of {@link #newest}, by which the pool has sorted it; 0 if it is not listed.
+     */
+    long listedAt;
+
+    Share(OfSession session) {
+      this.session = session;
+    }
+  }
+
+  /**
+   * Results with a common bound. The session whose newest result is the oldest loses its results
+   * first. The sessions are sorted only when the bound is reached, so an ordinary proposal changes
+   * only numbers. Guarded by the store.
+   */
   private static final class Pool {
     private final int maxBytes;
 
-    /** The shares that hold results, in the order of their newest ones. */
-    private final Map<ResultQueue, OfSession> shares = new LinkedHashMap<>();
+    /** The shares that hold results, and possibly {@link #emptied}. */
+    private final NavigableSet<Share> shares =
+        new TreeSet<>(Comparator.comparingLong(share -> share.listedAt));
 
-    private @Nullable ResultQueue newest;
+    /**
+     * The share that has become empty last. It stays listed, since its next result usually follows.
+     */
+    private @Nullable Share emptied;
+
+    private long added;
     private long bytes;
 
     Pool(int maxBytes) {
       this.maxBytes = maxBytes;
     }
 
-    void put(OfSession session, ResultQueue share, long first, int count, SessionResult result) {
-      if (share != newest || share.isEmpty()) {
-        shares.remove(share);
-        shares.put(share, session);
-        newest = share;
+    void put(Share share, long first, int count, SessionResult result) {
+      share.newest = ++added;
+      if (share.listedAt == 0) {
+        list(share);
       }
       bytes += share.isEmpty() ? SESSION_OVERHEAD_BYTES : 0;
       share.add(first, count, result);
-      bytes += count * memoryOf(result);
+      bytes += count * memoryOf(result.output());
       while (bytes > maxBytes) {
-        Map.Entry<ResultQueue, OfSession> oldest = shares.entrySet().iterator().next();
-        OfSession ofOldest = oldest.getValue();
-        forgetUpTo(oldest.getKey(), oldest.getKey().firstSequence());
-        ofOldest.displaced();
+        Share oldest = shares.first();
+        if (oldest.isEmpty()) {
+          unlist(oldest);
+        } else if (oldest.listedAt != oldest.newest) {
+          unlist(oldest);
+          list(oldest);
+        } else {
+          forgetUpTo(oldest, oldest.firstSequence());
+          oldest.session.displaced();
+        }
       }
     }
 
-    void forgetUpTo(ResultQueue share, long sequence) {
+    void forgetUpTo(Share share, long sequence) {
       while (!share.isEmpty() && share.firstSequence() <= sequence) {
-        long each = memoryOf(share.first());
+        long each = memoryOf(share.firstOutput());
         bytes -= each * share.removeFirst(sequence);
         if (share.isEmpty()) {
-          shares.remove(share);
           bytes -= SESSION_OVERHEAD_BYTES;
+          noteEmpty(share);
         }
       }
       share.trim();
     }
+
+    private void noteEmpty(Share share) {
+      if (emptied != null && emptied != share && emptied.isEmpty()) {
+        unlist(emptied);
+      }
+      emptied = share;
+    }
+
+    private void list(Share share) {
+      share.listedAt = share.newest;
+      shares.add(share);
+    }
+
+    private void unlist(Share share) {
+      shares.remove(share);
+      share.listedAt = 0;
+    }
   }
 
-  /** Returns the memory that counts for each sequence number with a result. */
-  private static long memoryOf(SessionResult result) {
-    return (long) OVERHEAD_BYTES + outputBytes(result);
+  /** Returns the memory that counts for each sequence number with an output. */
+  private static long memoryOf(@Nullable Object output) {
+    return (long) OVERHEAD_BYTES + bytesOf(output);
   }
 
-  private static int outputBytes(SessionResult result) {
-    return result.output() instanceof byte[] bytes ? bytes.length : 0;
+  private static int bytesOf(@Nullable Object output) {
+    return output instanceof byte[] bytes ? bytes.length : 0;
   }
 }

@@ -174,11 +174,11 @@ public final class Value {
   }
 
   /**
-   * Returns this value without its decoded content, which saves memory if the value is kept for
-   * long and rarely read. Each access to the content then decodes the bytes again.
+   * Returns the value with the {@link #bytes} of another one, without checking them. Each access to
+   * the content then decodes the bytes.
    */
-  public Value withoutContent() {
-    return content == null ? this : new Value(kind, bytes, time, null);
+  public static Value ofValid(byte[] bytes) {
+    return ValueCodec.withoutContent(bytes);
   }
 
   /** Compares the bytes. */

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code() kind},
@@ -61,6 +63,16 @@ final class ValueCodec {
 
   static Value noop() {
     return new Value(Value.Kind.NOOP, new byte[] {FORMAT, Value.Kind.NOOP.code()}, 0, null);
+  }
+
+  /** Reads the kind and the time of a valid value. */
+  static Value withoutContent(byte[] value) {
+    ByteReader in = new ByteReader(value, 2);
+    if (value[0] == FORMAT_WITH_MARKS) {
+      Marks unused = getMarks(in);
+    }
+    return new Value(
+        Objects.requireNonNull(kindOf(value[1])), value, value[0] == FORMAT ? 0 : get(in), null);
   }
 
   /** Reads the marks of a valid value. */
@@ -263,12 +275,20 @@ final class ValueCodec {
   }
 
   private static Value.Kind kind(byte code) throws MalformedValueException {
+    Value.Kind kind = kindOf(code);
+    if (kind == null) {
+      throw new MalformedValueException("value has the unknown kind " + code);
+    }
+    return kind;
+  }
+
+  private static Value.@Nullable Kind kindOf(byte code) {
     for (Value.Kind kind : KINDS) {
       if (kind.code() == code) {
         return kind;
       }
     }
-    throw new MalformedValueException("value has the unknown kind " + code);
+    return null;
   }
 
   private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteReader in)
@@ -302,7 +322,7 @@ final class ValueCodec {
     int node = getInt(in);
     long leaseNanos = get(in);
     return new Value.Mastership(
-        node, leaseNanos, new Ballot(get(in), get(in), getInt(in), getInt(in)));
+        node, leaseNanos, Ballot.shared(get(in), get(in), getInt(in), getInt(in)));
   }
 
   private static List<Entry> entries(byte[] bytes, int knownFlags, ByteReader in)

@@ -82,7 +82,8 @@ final class WakeUps {
       return;
     }
     long first = Long.MAX_VALUE;
-    for (StateMachine machine : timed) {
+    for (int i = 0; i < timed.size(); i++) {
+      StateMachine machine = timed.get(i);
       if (!machines.isUsed(machine.machineId())) {
         continue;
       }

@@ -48,8 +48,7 @@ final class CommandsTest {
         new MachineFailedException(
                 MachineFailure.of(1, 5, MACHINE, new IllegalStateException()), 2, 6)
             .failure(commands);
-    BitSet skipped = new BitSet();
-    Skips.NONE.with(new Skip(5, 4, 6)).mark(5, commands.verdicts(), skipped);
+    BitSet skipped = Skips.NONE.with(new Skip(5, 4, 6)).indexesIn(5, commands.verdicts());
 
     assertEquals(List.of(2, 3, 4, 5), failure.numbers());
     assertEquals(

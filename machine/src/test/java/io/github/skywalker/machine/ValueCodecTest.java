@@ -203,7 +203,7 @@ class ValueCodecTest {
               new Marks(true, FullTargets.NONE),
               new Marks(false, FullTargets.ALL),
               new Marks(true, FullTargets.of(List.of("a", "b"))))) {
-        Value read = Value.decode(Value.batch(entries, time, marks).bytes()).withoutContent();
+        Value read = Value.ofValid(Value.decode(Value.batch(entries, time, marks).bytes()).bytes());
         assertEquals(marks, read.marks());
         assertEquals(time, read.time());
         assertEquals(1, read.entries().size());

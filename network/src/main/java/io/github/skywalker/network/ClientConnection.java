@@ -158,7 +158,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     if (requests.isEmpty()) {
       return;
     }
-    int count = requests.stream().mapToInt(Runs::count).sum();
+    int count = 0;
+    for (GroupRequest request : requests) {
+      count += Runs.count(request);
+    }
     if (count > Batches.MAX_ITEMS) {
       throw new InvalidProtocolBufferException("too many requests");
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Network.Receiver;
+import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ final class Peers {
 
   /** Returns a peer; null if it is unknown. Thread: any. */
   @Nullable Peer find(int node) {
-    return peers.get(node);
+    return peers.get(NodeIds.boxed(node));
   }
 
   /** Returns the number of peers that are connected in both directions. Thread: any. */

@@ -57,8 +57,8 @@ final class AppendQueue {
   /** Adds an append at the end. Thread: any. */
   void add(List<LogRecord> records, LogWriter.Completion completion) {
     long bytes = 0;
-    for (LogRecord record : records) {
-      bytes += RECORD_OVERHEAD_BYTES + record.bytes();
+    for (int i = 0; i < records.size(); i++) {
+      bytes += RECORD_OVERHEAD_BYTES + records.get(i).bytes();
     }
     Append append = new Append(records, completion, bytes);
     memory.addAndGet(append.memory());
@@ -110,7 +110,9 @@ final class AppendQueue {
       records = new ArrayList<>(records);
       while (next != null && takenBytes + next.bytes <= maxBytes) {
         take(next);
-        records.addAll(next.records);
+        for (int i = 0; i < next.records.size(); i++) { // addAll would copy them twice.
+          records.add(next.records.get(i));
+        }
         poll();
         next = peek();
       }

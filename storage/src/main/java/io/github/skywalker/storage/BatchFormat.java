@@ -166,7 +166,7 @@ final class BatchFormat {
   @NotInlined
   static int checksum(byte code, int group, long instance, byte[] head, byte[] body) {
     byte[] header = new byte[RECORD_HEADER_BYTES - Integer.BYTES];
-    putRecordHeader(new ByteWriter(header), code, group, instance, head, body);
+    putRecordHeader(header, 0, code, group, instance, head, body);
     CRC32C crc = new CRC32C();
     crc.update(header, 0, header.length);
     crc.update(head, 0, head.length);
@@ -177,7 +177,9 @@ final class BatchFormat {
   /** Writes the header of a record, after its checksum. */
   @NotInlined
   static void putRecordHeader(
-      ByteWriter out, byte code, int group, long instance, byte[] head, byte[] body) {
+      byte[] into, int at, byte code, int group, long instance, byte[] head, byte[] body) {
+    ByteWriter out = new ByteWriter(into);
+    out.skip(at);
     out.putInt(code << 24 | head.length);
     out.putInt(body.length);
     out.putInt(group);

@@ -135,10 +135,15 @@ final class BatchWriter {
     LogRecord record = batch.record(index);
     byte[] head = record.head();
     byte[] body = record.body();
-    ByteWriter out = new ByteWriter(recordHeader);
-    out.putInt(sum);
+    new ByteWriter(recordHeader).putInt(sum);
     BatchFormat.putRecordHeader(
-        out, batch.code(index), batch.group(index), batch.instance(index), head, body);
+        recordHeader,
+        Integer.BYTES,
+        batch.code(index),
+        batch.group(index),
+        batch.instance(index),
+        head,
+        body);
     int headAt = copy(at, recordHeader, recordHeader.length);
     int bodyAt = copy(headAt, head, head.length);
     return copy(bodyAt, body, body.length);

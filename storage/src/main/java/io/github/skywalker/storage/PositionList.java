@@ -9,9 +9,9 @@ import java.util.Arrays;
  */
 final class PositionList {
 
-  private long[] instances = new long[4];
-  private int[] offsets = new int[4];
-  private int[] lengths = new int[4];
+  /** Two numbers for each value: its instance, and its offset together with its length. */
+  private long[] rows = new long[2 * 4];
+
   private int count;
 
   int count() {
@@ -19,33 +19,45 @@ final class PositionList {
   }
 
   long instance(int at) {
-    return instances[at];
+    return rows[2 * at];
   }
 
   int offset(int at) {
-    return offsets[at];
+    return (int) (rows[2 * at + 1] >> Integer.SIZE);
   }
 
   int length(int at) {
-    return lengths[at];
+    return (int) rows[2 * at + 1];
   }
 
   /** Returns the index of an instance in the list; negative if the list does not contain it. */
   int find(long instance) {
-    return Arrays.binarySearch(instances, 0, count, instance);
+    int low = 0;
+    for (int high = count; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (instance(middle) < instance) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low < count && instance(low) == instance ? low : -low - 1;
   }
 
   /** Sets the position of the newest value of an instance. */
   void put(long instance, int offset, int length) {
     int at = count;
-    if (at == instances.length || (at > 0 && instance <= instances[at - 1])) {
+    if (2 * at == rows.length || (at > 0 && instance <= instance(at - 1))) {
       at = makeRoom(instance);
     } else {
       count = at + 1;
     }
-    instances[at] = instance;
-    offsets[at] = offset;
-    lengths[at] = length;
+    set(at, instance, offset, length);
+  }
+
+  private void set(int at, long instance, int offset, int length) {
+    rows[2 * at] = instance;
+    rows[2 * at + 1] = (long) offset << Integer.SIZE | Integer.toUnsignedLong(length);
   }
 
   /** Returns the index of an instance, and inserts a free entry if the list does not contain it. */
@@ -55,15 +67,10 @@ final class PositionList {
       return found;
     }
     int at = -found - 1;
-    if (count == instances.length) {
-      int capacity = count * 2;
-      instances = Arrays.copyOf(instances, capacity);
-      offsets = Arrays.copyOf(offsets, capacity);
-      lengths = Arrays.copyOf(lengths, capacity);
+    if (2 * count == rows.length) {
+      rows = Arrays.copyOf(rows, 2 * rows.length);
     }
-    System.arraycopy(instances, at, instances, at + 1, count - at);
-    System.arraycopy(offsets, at, offsets, at + 1, count - at);
-    System.arraycopy(lengths, at, lengths, at + 1, count - at);
+    System.arraycopy(rows, 2 * at, rows, 2 * (at + 1), 2 * (count - at));
     count++;
     return at;
   }
@@ -73,9 +80,7 @@ final class PositionList {
     int found = find(instance);
     int removed = found >= 0 ? found + 1 : -found - 1;
     if (removed > 0) {
-      System.arraycopy(instances, removed, instances, 0, count - removed);
-      System.arraycopy(offsets, removed, offsets, 0, count - removed);
-      System.arraycopy(lengths, removed, lengths, 0, count - removed);
+      System.arraycopy(rows, 2 * removed, rows, 0, 2 * (count - removed));
       count -= removed;
     }
   }
@@ -84,17 +89,15 @@ final class PositionList {
   long bytes() {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      sum += lengths[i];
+      sum += length(i);
     }
     return sum;
   }
 
   /** Releases unused memory. */
   void trim() {
-    if (instances.length > count) {
-      instances = Arrays.copyOf(instances, Math.max(1, count));
-      offsets = Arrays.copyOf(offsets, Math.max(1, count));
-      lengths = Arrays.copyOf(lengths, Math.max(1, count));
+    if (rows.length > 2 * count) {
+      rows = Arrays.copyOf(rows, 2 * Math.max(1, count));
     }
   }
 
@@ -108,11 +111,11 @@ final class PositionList {
     long instance = 0;
     long offset = 0;
     for (int i = 0; i < count; i++) {
-      Varint.put(into, Varint.zigzag(instances[i] - instance));
-      Varint.put(into, Varint.zigzag(offsets[i] - offset));
-      Varint.put(into, lengths[i]);
-      instance = instances[i];
-      offset = offsets[i] + (long) lengths[i];
+      Varint.put(into, Varint.zigzag(instance(i) - instance));
+      Varint.put(into, Varint.zigzag(offset(i) - offset));
+      Varint.put(into, length(i));
+      instance = instance(i);
+      offset = offset(i) + (long) length(i);
     }
   }
 
@@ -120,19 +123,15 @@ final class PositionList {
   static PositionList decode(ByteBuffer from) {
     PositionList list = new PositionList();
     int count = (int) Varint.get(from);
-    list.instances = new long[Math.max(1, count)];
-    list.offsets = new int[Math.max(1, count)];
-    list.lengths = new int[Math.max(1, count)];
+    list.rows = new long[2 * Math.max(1, count)];
     list.count = count;
     long instance = 0;
     long offset = 0;
     for (int i = 0; i < count; i++) {
       instance += Varint.unzigzag(Varint.get(from));
       offset += Varint.unzigzag(Varint.get(from));
-      list.instances[i] = instance;
-      list.offsets[i] = (int) offset;
-      list.lengths[i] = (int) Varint.get(from);
-      offset += list.lengths[i];
+      list.set(i, instance, (int) offset, (int) Varint.get(from));
+      offset += list.length(i);
     }
     return list;
   }

@@ -26,7 +26,7 @@ public interface Clock {
 
         @Override
         public long wallMillis() {
-          return SuspensionClocks.timeOfDay().toEpochMilli();
+          return SuspensionClocks.timeOfDayMillis();
         }
 
         @Override

@@ -29,4 +29,19 @@ public final class SmallLists {
     shorter.remove(element);
     return List.copyOf(shorter);
   }
+
+  /**
+   * Appends to a list that is being built, and returns the list to continue with. Up to two
+   * elements need only one object.
+   *
+   * @param list an empty list, or the result of the last call, which may be changed
+   */
+  public static <T> List<T> grown(List<T> list, T element) {
+    if (list.size() < 2) {
+      return list.isEmpty() ? List.of(element) : List.of(list.get(0), element);
+    }
+    List<T> longer = list.size() == 2 ? new ArrayList<>(list) : list;
+    longer.add(element);
+    return longer;
+  }
 }

@@ -32,7 +32,11 @@ public final class SuspensionClocks implements SuspensionDetector.Clocks {
 
   /** Returns the time of day. The protocol must not depend on it. */
   public static Instant timeOfDay() {
-    return Instant.ofEpochMilli(System.currentTimeMillis());
+    return Instant.ofEpochMilli(timeOfDayMillis());
+  }
+
+  static long timeOfDayMillis() {
+    return System.currentTimeMillis();
   }
 
   @Override

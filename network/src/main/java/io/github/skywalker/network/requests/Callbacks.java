@@ -7,10 +7,9 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Interrupts;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.ThreadSafeQueue;
+import io.github.skywalker.util.SmallLists;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,8 +49,11 @@ public final class Callbacks {
   /** Null until {@link #add} is called. The proposals on a replica do not call it. */
   private volatile @Nullable Batcher<List<Runnable>> added;
 
-  /** The calls that the executor has taken, and not finished yet. */
-  private final Queue<Calls> due = new ThreadSafeQueue<>();
+  /**
+   * The calls that the executor has taken, and not finished yet. Changed with the lock of this
+   * object.
+   */
+  private volatile List<Calls> due = List.of();
 
   /** Creates the queue for an executor that runs one task at a time. */
   public Callbacks(Executor executor, Clock clock) {
@@ -86,7 +88,10 @@ public final class Callbacks {
 
   /** Makes a call for each index below a count. Thread: that of the executor. */
   public void callNow(int count, IntConsumer call) {
-    due.add(new Calls(count, call, clock.nanos()));
+    Calls calls = new Calls(count, call, clock.nanos());
+    synchronized (this) {
+      due = SmallLists.with(due, calls);
+    }
     callDue();
   }
 
@@ -100,7 +105,7 @@ public final class Callbacks {
   @NotInlined
   private void callDue() {
     Interrupts interrupts = new Interrupts();
-    for (Calls calls = due.peek(); calls != null; calls = due.peek()) {
+    for (Calls calls = oldest(); calls != null; calls = oldest()) {
       for (int i = calls.next.getAndIncrement();
           i < calls.count;
           i = calls.next.getAndIncrement()) {
@@ -111,9 +116,16 @@ public final class Callbacks {
         }
         interrupts.clear();
       }
-      due.remove(calls);
+      synchronized (this) {
+        due = SmallLists.without(due, calls);
+      }
     }
     interrupts.restore();
+  }
+
+  private @Nullable Calls oldest() {
+    List<Calls> all = due;
+    return all.isEmpty() ? null : all.get(0);
   }
 
   public boolean isRunning() {
@@ -122,13 +134,13 @@ public final class Callbacks {
 
   /** Returns for how long the calls that were added together have been running; 0 if none are. */
   public long blockedNanos() {
-    Calls calls = due.peek();
+    Calls calls = oldest();
     return calls == null ? 0 : Math.max(0, clock.nanos() - calls.since);
   }
 
   /** Returns the thread that has begun the running calls; null if none are running. */
   public @Nullable Thread thread() {
-    Calls calls = due.peek();
+    Calls calls = oldest();
     return calls == null ? null : calls.thread;
   }
 

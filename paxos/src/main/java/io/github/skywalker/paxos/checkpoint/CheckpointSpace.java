@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.checkpoint;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -26,6 +26,9 @@ public final class CheckpointSpace {
   private static final AtomicLongFieldUpdater<CheckpointSpace> OWED =
       AtomicLongFieldUpdater.newUpdater(CheckpointSpace.class, "owedBytes");
 
+  private static final AtomicIntegerFieldUpdater<CheckpointSpace> DROPPING =
+      AtomicIntegerFieldUpdater.newUpdater(CheckpointSpace.class, "isDropping");
+
   private final GroupCheckpoints kept;
   private final CheckpointPins inUse;
   private final LogCleaner cleaner;
@@ -33,8 +36,8 @@ public final class CheckpointSpace {
   private final BooleanSupplier isClosed;
   private final boolean storesOwnState;
 
-  /** Whether a task of {@link #dropOld} waits. */
-  private final AtomicBoolean isDropping = new AtomicBoolean();
+  /** 1 while a task of {@link #dropOld} waits, else 0. */
+  private volatile int isDropping;
 
   /** The growth of the last copy for each byte of the log before it; 0 to 1. */
   private volatile double growthRate;
@@ -241,10 +244,10 @@ public final class CheckpointSpace {
 
   /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */
   public void dropOld() {
-    if (isDropping.compareAndSet(false, true)) {
+    if (DROPPING.compareAndSet(this, 0, 1)) {
       background.execute(
           () -> {
-            isDropping.set(false);
+            isDropping = 0;
             if (mayDelete()) {
               keepOnlyNewest();
             }

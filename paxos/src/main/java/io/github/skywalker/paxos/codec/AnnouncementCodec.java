@@ -43,7 +43,7 @@ public final class AnnouncementCodec {
     }
     List<Announcement> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      Ballot ballot = new Ballot(in.getEpochs(i), in.getRounds(i), from, in.getBoot());
+      Ballot ballot = Ballot.shared(in.getEpochs(i), in.getRounds(i), from, in.getBoot());
       all.add(new Announcement(in.getGroups(i), new Message.Chosen(ballot, in.getUpTo(i))));
     }
     return all;

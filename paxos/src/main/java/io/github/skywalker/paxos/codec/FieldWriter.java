@@ -9,20 +9,20 @@ import io.github.skywalker.network.EncodedEnvelope;
  * length of a nested message is known when it is needed. Field numbers are below 16.
  */
 final class FieldWriter {
-  private final byte[] head;
+  /** Enough for most messages of Phase 2. */
+  private static final int FIRST_HEAD_BYTES = 40;
+
   private final byte[] body;
-  private int start;
+  private byte[] head = new byte[FIRST_HEAD_BYTES];
+  private int start = FIRST_HEAD_BYTES;
 
   /**
    * Begins at the end of a message.
    *
-   * @param maxHeadBytes the most bytes that will be written
    * @param body the last bytes of the message; not copied
    */
-  FieldWriter(int maxHeadBytes, byte[] body) {
-    this.head = new byte[maxHeadBytes];
+  FieldWriter(byte[] body) {
     this.body = body;
-    this.start = maxHeadBytes;
   }
 
   /** The number of bytes so far. */
@@ -48,8 +48,15 @@ final class FieldWriter {
   }
 
   private void prepend(int tag, long number) {
+    int bytes = CodedOutputStream.computeUInt64SizeNoTag(number);
+    if (start <= bytes) {
+      byte[] longer = new byte[2 * head.length];
+      System.arraycopy(head, 0, longer, head.length, head.length);
+      start += head.length;
+      head = longer;
+    }
     int last = start - 1;
-    start = last - CodedOutputStream.computeUInt64SizeNoTag(number);
+    start = last - bytes;
     head[start] = (byte) tag;
     long rest = number;
     for (int at = start + 1; at < last; at++) {

@@ -11,6 +11,7 @@ import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogRecord.Kind;
 import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.SmallLists;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -18,7 +19,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * the votes in lost batches. The ballot in a value record is always the promised one, because a
  * vote raises the promise to its ballot.
  */
-public final class LogRecordCodec implements Write.Handler {
+public final class LogRecordCodec {
 
   /** The founding membership of a group whose members are not known yet. */
   public static final Membership NO_FOUNDERS = new Membership(0, new TreeSet<>());
@@ -70,11 +70,6 @@ public final class LogRecordCodec implements Write.Handler {
   private final int group;
   private final BuiltInState state;
 
-  /** The result of a running {@link #of}. It is not kept, because its values can be large. */
-  private List<LogRecord> records = List.of();
-
-  private Stamp stamp = NO_STAMP;
-
   public LogRecordCodec(int group, BuiltInState state) {
     this.group = group;
     this.state = state;
@@ -86,46 +81,39 @@ public final class LogRecordCodec implements Write.Handler {
    * @param after the state after the step
    */
   public List<LogRecord> of(List<Write> writes, Stamp after) {
-    List<LogRecord> encodedWrites = new ArrayList<>(writes.size());
-    records = encodedWrites;
-    stamp = after;
-    for (Write write : writes) {
-      write.to(this);
+    List<LogRecord> records = List.of();
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      records =
+          SmallLists.grown(
+              records, recordOf(write, after.promised, after.votedUpTo, after.madeAfter));
+      if (write instanceof Write.Promised promise && promise.dropped()) {
+        records =
+            SmallLists.grown(
+                records, new LogRecord(group, Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
+      }
     }
-    records = List.of();
-    stamp = NO_STAMP;
-    return encodedWrites;
+    return records;
   }
 
-  @Override
-  public void promised(Write.Promised write) {
-    byte[] head = head(write.dropped(), write.hint(), write.ballot());
-    records.add(new LogRecord(group, Kind.STATE, 0, head, write(state.founding())));
-    if (write.dropped()) {
-      records.add(new LogRecord(group, Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
+  private LogRecord recordOf(Write write, Ballot promised, long votedUpTo, long madeAfter) {
+    if (write instanceof Write.Accepted vote) {
+      byte[] head = head(false, vote.hint(), vote.ballot(), votedUpTo, madeAfter);
+      return new LogRecord(group, Kind.VALUE, vote.instance(), head, vote.value().bytes());
+    } else if (write instanceof Write.Chosen chosen) {
+      byte[] head = head(true, chosen.hint(), promised, votedUpTo, madeAfter);
+      return new LogRecord(group, Kind.VALUE, chosen.instance(), head, chosen.value().bytes());
+    } else if (write instanceof Write.Promised promise) {
+      byte[] head = head(promise.dropped(), promise.hint(), promise.ballot(), votedUpTo, madeAfter);
+      return new LogRecord(group, Kind.STATE, 0, head, write(state.founding()));
     }
-  }
-
-  @Override
-  public void accepted(Write.Accepted write) {
-    byte[] head = head(false, write.hint(), write.ballot());
-    records.add(new LogRecord(group, Kind.VALUE, write.instance(), head, write.value().bytes()));
-  }
-
-  @Override
-  public void chosen(Write.Chosen write) {
-    byte[] head = head(true, write.hint(), stamp.promised());
-    records.add(new LogRecord(group, Kind.VALUE, write.instance(), head, write.value().bytes()));
-  }
-
-  @Override
-  public void covered(Write.Covered write) {
-    records.add(
-        new LogRecord(group, Kind.CLEAN, write.instance(), LogRecord.EMPTY, LogRecord.EMPTY));
+    long upTo = ((Write.Covered) write).instance();
+    return new LogRecord(group, Kind.CLEAN, upTo, LogRecord.EMPTY, LogRecord.EMPTY);
   }
 
   @NotInlined
-  private byte[] head(boolean flag, long hint, Ballot ballot) {
+  private static byte[] head(
+      boolean flag, long hint, Ballot ballot, long votedUpTo, long madeAfter) {
     byte[] head = new byte[HEAD_BYTES];
     ByteWriter out = new ByteWriter(head);
     out.put(FORMAT);
@@ -135,8 +123,8 @@ public final class LogRecordCodec implements Write.Handler {
     out.putLong(ballot.round());
     out.putInt(ballot.node());
     out.putInt(ballot.boot());
-    out.putLong(stamp.votedUpTo());
-    out.putLong(stamp.madeAfter());
+    out.putLong(votedUpTo);
+    out.putLong(madeAfter);
     return head;
   }
 

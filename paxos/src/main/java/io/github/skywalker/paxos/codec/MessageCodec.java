@@ -418,7 +418,7 @@ public final class MessageCodec {
   }
 
   private static Ballot read(io.github.skywalker.proto.Ballot in) {
-    return new Ballot(in.getEpoch(), in.getRound(), in.getNode(), in.getBoot());
+    return Ballot.shared(in.getEpoch(), in.getRound(), in.getNode(), in.getBoot());
   }
 
   static GrantStamp read(io.github.skywalker.proto.Stamp in) {

@@ -31,12 +31,6 @@ public final class Phase2Codec {
   /** A message to the replica of a group. */
   public record Decoded(int group, Message message) {}
 
-  /**
-   * The most bytes of a message, without its value. The longest has eight numbers and three
-   * lengths, each with a tag.
-   */
-  private static final int MAX_HEAD_BYTES = 8 * 11 + 3 * 6;
-
   private static final byte[] NO_VALUE = new byte[0];
 
   private Phase2Codec() {}
@@ -44,22 +38,21 @@ public final class Phase2Codec {
   /** Encodes a message; null if it does not belong to Phase 2. */
   @NotInlined
   public static @Nullable EncodedEnvelope write(int group, Message message) {
-    FieldWriter out;
     if (message instanceof Message.Accept accept) {
-      out = write(accept);
+      return finish(write(accept), group);
     } else if (message instanceof Message.Accepted accepted) {
-      out = write(accepted);
-    } else if (message instanceof Message.Chosen chosen) {
-      out = write(chosen);
-    } else {
-      return null;
+      return finish(write(accepted), group);
     }
+    return message instanceof Message.Chosen chosen ? finish(write(chosen), group) : null;
+  }
+
+  private static EncodedEnvelope finish(FieldWriter out, int group) {
     out.number(Envelope.GROUP_FIELD_NUMBER, group);
     return out.finish();
   }
 
   private static FieldWriter write(Message.Accept message) {
-    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, message.value().bytes());
+    FieldWriter out = new FieldWriter(message.value().bytes());
     out.enclose(Accept.VALUE_FIELD_NUMBER, 0);
     if (message.learners() != 0) { // Version 0.3.0 decodes only the layout without them quickly.
       out.number(Accept.LEARNERS_FIELD_NUMBER, message.learners());
@@ -72,7 +65,7 @@ public final class Phase2Codec {
   }
 
   private static FieldWriter write(Message.Accepted message) {
-    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, NO_VALUE);
+    FieldWriter out = new FieldWriter(NO_VALUE);
     out.number(Stamp.NUMBER_FIELD_NUMBER, message.stamp().number());
     out.number(Stamp.BOOT_FIELD_NUMBER, message.stamp().boot());
     out.enclose(Accepted.STAMP_FIELD_NUMBER, 0);
@@ -83,7 +76,7 @@ public final class Phase2Codec {
   }
 
   private static FieldWriter write(Message.Chosen message) {
-    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, NO_VALUE);
+    FieldWriter out = new FieldWriter(NO_VALUE);
     out.number(Chosen.UP_TO_FIELD_NUMBER, message.upTo());
     write(out, Chosen.BALLOT_FIELD_NUMBER, message.ballot());
     out.enclose(Envelope.CHOSEN_FIELD_NUMBER, 0);
@@ -149,7 +142,7 @@ public final class Phase2Codec {
   private static Ballot readBallot(FieldReader in, int field) {
     long end = in.enter(field);
     Ballot ballot =
-        new Ballot(
+        Ballot.shared(
             in.number(EPOCH_FIELD_NUMBER),
             in.number(ROUND_FIELD_NUMBER),
             (int) in.number(NODE_FIELD_NUMBER),

@@ -2,14 +2,16 @@ package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Value;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** The last chosen values of a group, oldest first, in a ring that grows as needed. */
+/**
+ * The last chosen values of a group, oldest first, in a ring that grows as needed. They are rarely
+ * read again, so it keeps only their bytes.
+ */
 final class ChosenTail {
   /** A longer ring is replaced when a single value is left. */
   private static final int SHRUNK_LENGTH = 8;
 
-  private @Nullable Value[] values = new @Nullable Value[2];
+  private byte[][] values = new byte[2][];
 
   /** The size of each value, so that a removal need not read the value from memory. */
   private int[] sizes = new int[2];
@@ -29,7 +31,8 @@ final class ChosenTail {
 
   /** Returns a value by its distance from the oldest one. */
   Value get(int index) {
-    return Objects.requireNonNull(values[position(Objects.checkIndex(index, count))]);
+    return Value.ofValid(
+        Objects.requireNonNull(values[position(Objects.checkIndex(index, count))]));
   }
 
   void addNewest(Value value) {
@@ -37,7 +40,7 @@ final class ChosenTail {
       resize(2 * count);
     }
     int at = position(count++);
-    values[at] = value;
+    values[at] = value.bytes();
     sizes[at] = value.bytes().length;
     bytes += sizes[at];
   }
@@ -63,7 +66,7 @@ final class ChosenTail {
   }
 
   private void resize(int length) {
-    @Nullable Value[] moreValues = new @Nullable Value[length];
+    byte[][] moreValues = new byte[length][];
     int[] moreSizes = new int[length];
     for (int i = 0; i < count; i++) {
       moreValues[i] = values[position(i)];

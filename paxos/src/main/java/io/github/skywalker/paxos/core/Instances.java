@@ -241,8 +241,7 @@ final class Instances {
         "A value is chosen in place of one that a machine has applied");
     checksums.removeUpTo(instance);
     forget(votes.remove(instance));
-    // The value is executed in this step. Later, only its bytes may be needed.
-    tail.addNewest(value.withoutContent());
+    tail.addNewest(value);
     chosenUpTo = instance;
     top = Math.max(top, instance);
     updateCharge();

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,12 @@ public final class PeerProgress extends AbstractMap<Integer, Long> {
   @Override
   public int size() {
     return nodes.length;
+  }
+
+  /** Returns a copy. The inherited method would keep a view in each replica. */
+  @Override
+  public Set<Integer> keySet() {
+    return Collections.unmodifiableSet(new TreeSet<>(Arrays.stream(nodes).boxed().toList()));
   }
 
   @Override

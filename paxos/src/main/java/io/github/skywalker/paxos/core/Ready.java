@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.core;
 
-import java.util.ArrayList;
+import io.github.skywalker.util.SmallLists;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +13,9 @@ public final class Ready {
 
   /** The retry period, divided by this number, is the time that a peer gets to answer a message. */
   public static final int PROBE_SHARE = 4;
+
+  /** The output of all steps that ask for nothing. */
+  static final Ready NOTHING = new Ready();
 
   /** A message to another node. */
   public record Send(int to, Message message) {}
@@ -65,32 +68,22 @@ public final class Ready {
   }
 
   void send(int to, Message message) {
-    sends = plus(sends, new Send(to, message));
+    sends = SmallLists.grown(sends, new Send(to, message));
   }
 
   void probe(int node) {
-    probes = plus(probes, node);
+    probes = SmallLists.grown(probes, node);
   }
 
   void write(Write write) {
-    writes = plus(writes, write);
+    writes = SmallLists.grown(writes, write);
   }
 
   void sendAfterSync(int to, Message message) {
-    afterSync = plus(afterSync, new Send(to, message));
+    afterSync = SmallLists.grown(afterSync, new Send(to, message));
   }
 
   void report(Outcome outcome) {
-    outcomes = plus(outcomes, outcome);
-  }
-
-  /** Most lists of a step have at most two elements, which need only one object. */
-  private static <T> List<T> plus(List<T> list, T element) {
-    if (list.size() < 2) {
-      return list.isEmpty() ? List.of(element) : List.of(list.get(0), element);
-    }
-    List<T> longer = list.size() == 2 ? new ArrayList<>(list) : list;
-    longer.add(element);
-    return longer;
+    outcomes = SmallLists.grown(outcomes, outcome);
   }
 }

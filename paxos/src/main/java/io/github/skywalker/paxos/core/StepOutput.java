@@ -25,7 +25,7 @@ final class StepOutput {
 
   /** Returns the output of the step, and begins that of the next one. */
   Ready take() {
-    Ready done = ready == null ? new Ready() : ready;
+    Ready done = ready == null ? Ready.NOTHING : ready;
     ready = null;
     if (!done.writes.isEmpty()) {
       serial++;

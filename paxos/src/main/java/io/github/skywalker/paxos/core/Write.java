@@ -16,52 +16,18 @@ public sealed interface Write {
   /**
    * The promised ballot. {@code dropped} marks a group that was removed from this node: Rule D8.
    */
-  record Promised(Ballot ballot, boolean dropped, long hint) implements Write {
-    @Override
-    public void to(Handler handler) {
-      handler.promised(this);
-    }
-  }
+  record Promised(Ballot ballot, boolean dropped, long hint) implements Write {}
 
   /** A vote. The promise that was written before it is at least as high as its ballot. */
-  record Accepted(long instance, Ballot ballot, Value value, long hint) implements Write {
-    @Override
-    public void to(Handler handler) {
-      handler.accepted(this);
-    }
-  }
+  record Accepted(long instance, Ballot ballot, Value value, long hint) implements Write {}
 
   /** A learned value, which replaces the vote for this instance. Rule D5. */
-  record Chosen(long instance, Value value, long hint) implements Write {
-    @Override
-    public void to(Handler handler) {
-      handler.chosen(this);
-    }
-  }
+  record Chosen(long instance, Value value, long hint) implements Write {}
 
   /**
    * A checkpoint of another node covers everything up to this instance. The log's records of these
    * instances do not count from now on, since they may be votes for values that were never chosen.
    * Rule C4.
    */
-  record Covered(long instance, long hint) implements Write {
-    @Override
-    public void to(Handler handler) {
-      handler.covered(this);
-    }
-  }
-
-  /** Calls the handler's method for this kind of write. */
-  void to(Handler handler);
-
-  /** One method for each kind of write. */
-  interface Handler {
-    void promised(Promised write);
-
-    void accepted(Accepted write);
-
-    void chosen(Chosen write);
-
-    void covered(Covered write);
-  }
+  record Covered(long instance, long hint) implements Write {}
 }

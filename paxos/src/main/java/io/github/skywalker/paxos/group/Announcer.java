@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.codec.AnnouncementCodec;
 import io.github.skywalker.paxos.codec.AnnouncementCodec.Announcement;
 import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.NodeIds;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,9 @@ public final class Announcer {
     for (Holder sender : due) {
       sender.release(
           (announcement, peer) ->
-              byPeer.computeIfAbsent(peer, none -> new ArrayList<>()).add(announcement));
+              byPeer
+                  .computeIfAbsent(NodeIds.boxed(peer), none -> new ArrayList<>())
+                  .add(announcement));
     }
     byPeer.forEach(this::send);
   }

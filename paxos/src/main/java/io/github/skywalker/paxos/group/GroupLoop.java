@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +45,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   /** With this many events that wait for the start, further messages are dropped. */
   private static final int MAX_EARLY_EVENTS = 8;
+  private static final AtomicIntegerFieldUpdater<GroupLoop> GRANTS_CHANGED =
+      AtomicIntegerFieldUpdater.newUpdater(GroupLoop.class, "grantsChanged");
 
   private final int node;
   private final GroupOptions options;
@@ -68,10 +70,11 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   private final KnownPeers knownPeers;
   private final @Nullable MessageTrace trace;
 
-  private final AtomicBoolean grantsChanged = new AtomicBoolean();
+  /** 1 while a task of {@link #grantsChanged()} waits, else 0. */
+  private volatile int grantsChanged;
 
-  /** Completes when the removal of the group is on disk. */
-  private final CompletableFuture<Void> removal = new CompletableFuture<>();
+  /** Null until {@link #removal()} is called. Guarded by this object. */
+  private @Nullable CompletableFuture<Void> removal;
 
   /** When the replica needs a tick, as its last step has told. */
   private long deadline = Grants.NEVER;
@@ -135,8 +138,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
         new GroupSender(
             options.id(),
             services.peers().network(),
-            (answer, to) -> services.peers().catchUp().serve(parts.source(), to, answer),
-            () -> parts.life().view().dispute().decision(),
+            parts,
             services
                 .peers()
                 .announcers()
@@ -302,10 +304,10 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    * has received it. Thread: any.
    */
   public void grantsChanged() {
-    if (grantsChanged.compareAndSet(false, true)) {
+    if (GRANTS_CHANGED.compareAndSet(this, 0, 1)) {
       loop.execute(
           () -> {
-            grantsChanged.set(false);
+            grantsChanged = 0;
             step(new Event.GrantsChanged());
           });
     }
@@ -332,13 +334,13 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
         });
   }
 
-  /** Takes the report of a peer that tells only its progress. That needs no step as a rule. */
-  public void peerAdvanced(Event.PeerChosen report) {
-    if (early == null && replica.notePeer(report.node(), report.chosenUpTo())) {
+  /** Takes the progress of a peer. Returns false if that needs a step, which is rare. */
+  public boolean peerAdvanced(int peer, long chosenUpTo) {
+    boolean isTaken = early == null && replica.notePeer(peer, chosenUpTo);
+    if (isTaken) {
       checkThresholds();
-    } else {
-      step(report);
     }
+    return isTaken;
   }
 
   /** Proposes everything that users have proposed since the last call. */
@@ -402,7 +404,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
           event.getClass(),
           printable(fault));
       if (event instanceof Event.Drop) {
-        removal.completeExceptionally(fault); // The removal may not be on disk.
+        removal().completeExceptionally(fault); // The removal may not be on disk.
       }
       breakOff(ready, fault);
     }
@@ -621,7 +623,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
             "the log failed: "
                 + ExceptionText.rawMessage(why)
                 + "; repair the cause, then restart the node"));
-    removal.completeExceptionally(why); // The removal can no longer be written.
+    removal().completeExceptionally(why); // The removal can no longer be written.
   }
 
   /**
@@ -635,7 +637,10 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   }
 
   /** Completes when the removal is on disk and no machine is called any more. Thread: any. */
-  CompletableFuture<Void> removal() {
+  synchronized CompletableFuture<Void> removal() {
+    if (removal == null) {
+      removal = new CompletableFuture<>();
+    }
     return removal;
   }
 }

@@ -15,7 +15,6 @@ import io.github.skywalker.util.NotInlined;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +29,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupSender implements Announcer.Holder {
 
+  /** The other parts of the replica, as far as its messages need them. */
+  interface Source {
+    /** Sends chosen values on the lane for catching up. */
+    void serve(int node, Message.Learned answer);
+
+    /** Returns the last decision of a dispute. */
+    Decision decision();
+  }
+
   private final int group;
   private final Network network;
-  private final ObjIntConsumer<Message.Learned> catchUp;
-  private final Supplier<Decision> decision;
+  private final Source source;
   private final Announcer announcer;
   private final @Nullable MessageTrace trace;
 
@@ -51,14 +58,12 @@ final class GroupSender implements Announcer.Holder {
   GroupSender(
       int group,
       Network network,
-      ObjIntConsumer<Message.Learned> catchUp,
-      Supplier<Decision> decision,
+      Source source,
       Announcer announcer,
       @Nullable MessageTrace trace) {
     this.group = group;
     this.network = network;
-    this.catchUp = catchUp;
-    this.decision = decision;
+    this.source = source;
     this.announcer = announcer;
     this.trace = trace;
   }
@@ -101,14 +106,15 @@ final class GroupSender implements Announcer.Holder {
     if (step.sends.isEmpty() || step.outcomes.isEmpty()) {
       return false;
     }
-    for (Ready.Send send : step.sends) {
-      if (!(send.message() instanceof Message.Chosen chosen)
+    for (int i = 0; i < step.sends.size(); i++) {
+      if (!(step.sends.get(i).message() instanceof Message.Chosen chosen)
           || !chosen.equals(step.sends.get(0).message())) {
         return false;
       }
     }
-    for (Outcome outcome : step.outcomes) {
-      if (!(outcome instanceof Outcome.Decided decided) || !decided.callers().coversAllEntries()) {
+    for (int i = 0; i < step.outcomes.size(); i++) {
+      if (!(step.outcomes.get(i) instanceof Outcome.Decided decided)
+          || !decided.callers().coversAllEntries()) {
         return false;
       }
     }
@@ -161,7 +167,7 @@ final class GroupSender implements Announcer.Holder {
 
   /** The receiver learns of the last decision before it acts on the message. Rule H10. */
   private Envelope withDecision(Envelope message) {
-    Decision last = decision.get();
+    Decision last = source.decision();
     return last.round() == 0
         ? message
         : message.toBuilder().setDecision(DisputeCodec.write(last)).build();
@@ -176,10 +182,11 @@ final class GroupSender implements Announcer.Holder {
     Message written = null;
     EncodedEnvelope encoded = null;
     Envelope envelope = Envelope.getDefaultInstance();
-    for (Ready.Send send : sends) {
+    for (int i = 0; i < sends.size(); i++) {
+      Ready.Send send = sends.get(i);
       Message message = send.message();
       if (message instanceof Message.Learned answer && !answer.outvotes()) {
-        catchUp.accept(answer, send.to());
+        source.serve(send.to(), answer);
         continue;
       }
       if (message != written) {

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.core.PeerProgress;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.util.NodeIds;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -322,7 +323,7 @@ public final class GroupView {
     if ((!notVoting.isEmpty() && notVoting.contains(peer))
             == (mark.participation() == Participation.VOTES)
         || mark.fastFailover()
-            != (!fastPeers.isEmpty() && fastPeers.getOrDefault(peer, 0) == boot)) {
+            != (!fastPeers.isEmpty() && fastPeers.getOrDefault(NodeIds.boxed(peer), 0) == boot)) {
       return true;
     }
     if (mark.participation() == Participation.ENDED) {

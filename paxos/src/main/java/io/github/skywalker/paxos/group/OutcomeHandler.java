@@ -60,7 +60,8 @@ final class OutcomeHandler implements Outcome.Handler {
   private final @Nullable CheckpointScheduler checkpoints;
   private final @Nullable CheckpointLoader loader;
 
-  private final MasterNotices masterNotices;
+  /** Null until the application has a master listener. */
+  private @Nullable MasterNotices masterNotices;
 
   private GroupOptions options;
 
@@ -90,8 +91,7 @@ final class OutcomeHandler implements Outcome.Handler {
     GroupCheckpointing checkpointing = parts.checkpointing();
     this.loader = checkpointing == null ? null : checkpointing.loading();
     this.masterListeners = ofApplication(options.masterListeners());
-    this.masterNotices =
-        new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
+
     this.isMember = options.membership().stream().anyMatch(founding -> founding.contains(node));
   }
 
@@ -199,13 +199,22 @@ final class OutcomeHandler implements Outcome.Handler {
   /** Tells the application if the master has changed, or the own lease has begun or ended. */
   void checkMaster() {
     if (!masterListeners.isEmpty()) {
-      masterNotices.update(
-          parts
-              .status()
-              .ownMastership()
-              .or(() -> parts.view().master().filter(other -> other.member().nodeId() != node)),
-          toApplication());
+      masterNotices()
+          .update(
+              parts
+                  .status()
+                  .ownMastership()
+                  .or(() -> parts.view().master().filter(other -> other.member().nodeId() != node)),
+              toApplication());
     }
+  }
+
+  private MasterNotices masterNotices() {
+    if (masterNotices == null) {
+      masterNotices =
+          new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
+    }
+    return masterNotices;
   }
 
   private Consumer<Optional<Master>> toApplication() {
@@ -222,7 +231,9 @@ final class OutcomeHandler implements Outcome.Handler {
     tellLibraryOfMaster();
     masterListeners = ofApplication(next.masterListeners());
     checkMaster();
-    masterNotices.repeat(toApplication());
+    if (masterNotices != null) {
+      masterNotices.repeat(toApplication());
+    }
   }
 
   private void tellLibraryOfMaster() {

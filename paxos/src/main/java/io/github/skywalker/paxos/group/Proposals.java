@@ -31,13 +31,11 @@ import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RoomWaiters;
 import io.github.skywalker.util.TaskLoop;
-import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +75,7 @@ public final class Proposals {
   private final Executor executor;
   private final Callbacks callbacks;
   private final ResultCounter results;
-  private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
+  private final ProposalQueue queue = new ProposalQueue();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
 
@@ -250,16 +248,17 @@ public final class Proposals {
   public void endSession(long session) {
     long[] due = endedSessions.add(session);
     if (due.length > 0) {
-      addEnds(due, queue);
+      addEnds(due, queue::add);
       queued(clock.nanos());
     }
   }
 
-  private void addEnds(long[] sessions, Collection<Event.Proposal> to) {
+  private void addEnds(long[] sessions, Consumer<Event.Proposal> to) {
     for (int i = 0; i < sessions.length && check.acceptBuiltIn() == null; i++) {
       byte[] payload = SessionStep.end(sessions[i]).payload(0);
       ProposeCallback unheard = ofLibrary(result -> {});
-      to.add(proposal(Entry.SESSION, payload, 0, ProposeOptions.DEFAULT, unheard, clock.nanos()));
+      to.accept(
+          proposal(Entry.SESSION, payload, 0, ProposeOptions.DEFAULT, unheard, clock.nanos()));
     }
   }
 
@@ -412,12 +411,9 @@ public final class Proposals {
   @NotInlined
   List<Event.Proposal> drain() {
     wakeup.taking();
-    List<Event.Proposal> proposals = new ArrayList<>(1);
-    for (Event.Proposal next = queue.poll(); next != null; next = queue.poll()) {
-      proposals.add(next);
-    }
+    List<Event.Proposal> proposals = queue.takeAll();
     if (!proposals.isEmpty()) {
-      addEnds(endedSessions.take(), proposals);
+      addEnds(endedSessions.take(), proposals::add);
     }
     return proposals;
   }
@@ -467,22 +463,25 @@ public final class Proposals {
 
   /** Calls the callbacks of the proposals in sessions, and returns the other answers. */
   private List<Answer> answerSessions(List<Answer> answers) {
-    List<Answer> others = new ArrayList<>(0);
+    List<Answer> others = List.of();
     long now = clock.nanos();
     Interrupts interrupts = new Interrupts();
     ResultCounter.Batch counted = results.begin(now);
     int proposals = 0;
-    for (Answer answer : answers) {
+    for (int i = 0; i < answers.size(); i++) {
+      Answer answer = answers.get(i);
       if (answer.caller().callback() instanceof OfLibrary own) {
         counted.add(answer.result().status(), answer.caller().submittedNanos(), own.proposals);
         proposals += own.proposals;
       } else {
+        others = others.isEmpty() ? new ArrayList<>() : others;
         others.add(answer);
       }
     }
     counted.end();
     check.answered(proposals, now);
-    for (Answer answer : answers) {
+    for (int k = 0; k < answers.size(); k++) {
+      Answer answer = answers.get(k);
       Caller caller = answer.caller();
       if (caller.callback() instanceof OfLibrary own) {
         check.release(own.proposals, caller.bytes());

@@ -3,6 +3,8 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.core.Message;
+import io.github.skywalker.paxos.life.Decision;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -29,7 +31,8 @@ record ReplicaParts(
     ReplicaSurvey survey,
     @Nullable GroupCheckpointing checkpointing,
     Runnable announce,
-    Runnable advance) {
+    Runnable advance)
+    implements GroupSender.Source {
 
   int id() {
     return context.options().id();
@@ -54,6 +57,16 @@ record ReplicaParts(
   CatchUpServer.Source source() {
     return new CatchUpServer.Source(
         id(), status, life, applier, checkpointing, services.peers().grants());
+  }
+
+  @Override
+  public void serve(int node, Message.Learned answer) {
+    services.peers().catchUp().serve(source(), node, answer);
+  }
+
+  @Override
+  public Decision decision() {
+    return life.view().dispute().decision();
   }
 
   /** The instance up to which all chosen values can be read from the log. Thread: group loop. */

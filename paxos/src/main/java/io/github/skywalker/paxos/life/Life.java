@@ -36,7 +36,10 @@ public final class Life {
   private final Output out = new Output();
   private final Backoff backoff = new Backoff();
   private final Polls polls;
-  private final WaiterWatch waiters;
+
+  /** Null until another replica waits. */
+  private @Nullable WaiterWatch waiters;
+
   private Skips skips;
   private DisputeState dispute;
   private LifeView view;
@@ -75,7 +78,7 @@ public final class Life {
     this.dispute = dispute;
     this.setup = setup;
     this.polls = new Polls(setup, out);
-    this.waiters = new WaiterWatch(setup, out);
+
     this.skips = skips;
     this.view = snapshot();
   }
@@ -217,7 +220,7 @@ public final class Life {
         overrule();
       }
       proceed();
-      var unused = waiters.begin(dispute.waiters());
+      var unused = watchWaiters();
     }
 
     @Override
@@ -456,7 +459,7 @@ public final class Life {
         return;
       }
       setWaiters(dispute.waiters().with(event.node(), event.instance()).without(skips));
-      if (hasStarted && waiters.begin(dispute.waiters())) {
+      if (hasStarted && watchWaiters()) {
         keepLog();
       }
     }
@@ -464,6 +467,14 @@ public final class Life {
     @Override
     public void replicaGone(int node) {
       setWaiters(dispute.waiters().without(each -> each.node() == node));
+    }
+
+    /** Begins the surveys of the waiting replicas if they are needed. Returns whether it has. */
+    private boolean watchWaiters() {
+      if (waiters == null && !dispute.waiters().isEmpty()) {
+        waiters = new WaiterWatch(setup, out);
+      }
+      return waiters != null && waiters.begin(dispute.waiters());
     }
 
     private void setWaiters(Waiters next) {
@@ -644,7 +655,9 @@ public final class Life {
     @Override
     public void tick(long ticket) {
       polls.tick(ticket);
-      waiters.tick(ticket);
+      if (waiters != null) {
+        waiters.tick(ticket);
+      }
       if (isAt(Step.PAUSING)) {
         stepDone(ticket);
       }
@@ -652,7 +665,7 @@ public final class Life {
 
     @Override
     public void surveyed(LifeEvent.Surveyed event) {
-      if (waiters.awaits(event.ticket())) {
+      if (waiters != null && waiters.awaits(event.ticket())) {
         setWaiters(waiters.surveyed(dispute.waiters(), event.survey(), now));
       } else if (polls.awaits(event.ticket())) {
         followOwnState(event.survey());

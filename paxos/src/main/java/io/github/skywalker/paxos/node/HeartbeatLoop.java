@@ -496,15 +496,16 @@ final class HeartbeatLoop {
             || group.view().knowsProgress(from, chosenUpTo))) {
       return;
     }
-    Event.PeerChosen report =
-        new Event.PeerChosen(from, fromBoot, chosenUpTo, mark.participation(), mark.fastFailover());
     GroupLoop replica = group.groupLoop();
-    loops
-        .mailboxOf(mark.group())
-        .offer(
-            from,
-            Mailbox.MESSAGE_OVERHEAD_BYTES,
-            isNews ? () -> replica.step(report) : () -> replica.peerAdvanced(report));
+    Runnable task =
+        () -> {
+          if (isNews || !replica.peerAdvanced(from, chosenUpTo)) {
+            replica.step(
+                new Event.PeerChosen(
+                    from, fromBoot, chosenUpTo, mark.participation(), mark.fastFailover()));
+          }
+        };
+    loops.mailboxOf(mark.group()).offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, task);
   }
 
   /** The witness repeats its request, so the result does not matter. Rule W10. */

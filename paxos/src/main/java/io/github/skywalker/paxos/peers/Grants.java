@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.peers;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -167,7 +168,7 @@ public final class Grants {
       return 0;
     }
     long wait = left(waitUntil, now);
-    Given to = given.get(promised.node());
+    Given to = given.get(NodeIds.boxed(promised.node()));
     if (to == null || to.boot != promised.boot()) {
       return wait;
     }
@@ -211,7 +212,7 @@ public final class Grants {
 
   /** The stamp of a confirmation to a peer. */
   public synchronized GrantStamp stampFor(int peer) {
-    Given to = given.get(peer);
+    Given to = given.get(NodeIds.boxed(peer));
     return new GrantStamp(boot, to == null ? 0 : to.number);
   }
 
@@ -243,7 +244,7 @@ public final class Grants {
    * if the machine was suspended since the grant was requested.
    */
   public synchronized long heldUntil(int peer, GrantStamp confirmed) {
-    List<Held> all = held.getOrDefault(peer, List.of());
+    List<Held> all = held.getOrDefault(NodeIds.boxed(peer), List.of());
     for (int i = 0; i < all.size(); i++) {
       Held each = all.get(i);
       if (each.stamp.equals(confirmed)) {
@@ -325,7 +326,7 @@ public final class Grants {
 
   /** Whether a peer was heard from within the lease, with any boot count. */
   public synchronized boolean hears(int peer, long now) {
-    Given to = given.get(peer);
+    Given to = given.get(NodeIds.boxed(peer));
     return to != null && to.boot > 0 && left(to.until, now) > 0;
   }
 
@@ -351,7 +352,7 @@ public final class Grants {
 
   /** Whether a node is a witness. False for a peer that was not connected since this start. */
   public synchronized boolean isWitness(int node) {
-    return witnesses.contains(node);
+    return witnesses.contains(NodeIds.boxed(node));
   }
 
   /** Whether any node is known to be a witness. */
@@ -371,13 +372,13 @@ public final class Grants {
 
   /** For how long the connection to a peer has been closed; -1 if it is open, or never was. */
   public synchronized long disconnectedFor(int peer, long now) {
-    Long since = lost.get(peer);
+    Long since = lost.get(NodeIds.boxed(peer));
     return since == null ? -1 : now - since;
   }
 
   /** The boot count in the newest heartbeat of a peer; 0 if it has sent none. */
   public synchronized int bootOf(int peer) {
-    Given to = given.get(peer);
+    Given to = given.get(NodeIds.boxed(peer));
     return to == null ? 0 : to.boot;
   }
 
@@ -394,7 +395,7 @@ public final class Grants {
     if (peer == self) {
       return peerBoot == boot;
     }
-    Given to = given.get(peer);
+    Given to = given.get(NodeIds.boxed(peer));
     return to != null && to.boot == peerBoot && left(to.until, now) > 0;
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.peers;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Timestamp;
+import io.github.skywalker.util.NodeIds;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -173,7 +174,7 @@ public final class WallClocks {
   private long[] ahead(int self, int[] voters, long ownMillis, long now) {
     long[] ahead = new long[voters.length];
     for (int i = 0; i < voters.length; i++) {
-      Reading reading = voters[i] == self ? null : others.get(voters[i]);
+      Reading reading = voters[i] == self ? null : others.get(NodeIds.boxed(voters[i]));
       ahead[i] = voters[i] == self ? 0 : Long.MAX_VALUE;
       if (reading != null) {
         ahead[i] = ahead(reading, ownMillis, now);
@@ -187,7 +188,7 @@ public final class WallClocks {
   public boolean agree(int self, int[] voters, long ownMillis, long now) {
     int count = 0;
     for (int i = 0; i < voters.length && count <= voters.length / 2; i++) {
-      Reading reading = voters[i] == self ? null : others.get(voters[i]);
+      Reading reading = voters[i] == self ? null : others.get(NodeIds.boxed(voters[i]));
       boolean isNear =
           reading != null && Math.abs(ahead(reading, ownMillis, now)) <= MAX_DIFFERENCE_MILLIS;
       count += voters[i] == self || isNear ? 1 : 0;

@@ -6,6 +6,7 @@ import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +36,6 @@ public final class Lanes {
   private static final long TURN_NANOS = 2_000_000;
 
   private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
-
-  private static final AtomicIntegerFieldUpdater<Lane> SIZE =
-      AtomicIntegerFieldUpdater.newUpdater(Lane.class, "size");
 
   /**
    * When a spare loop takes over.
@@ -66,8 +63,8 @@ public final class Lanes {
   /** The home loop, and then the spare ones. Changed under the lock of this object. */
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
-  /** The lanes whose next task may run. {@link #current} has a turn in its queue for each. */
-  private final Queue<Lane> ready = new ThreadSafeQueue<>();
+  /** The next task of each lane that may run. {@link #current} has a turn in its queue for each. */
+  private final Queue<Call> ready = new ThreadSafeQueue<>();
 
   /** The number of lanes that have tasks. */
   private final AtomicInteger active = new AtomicInteger();
@@ -96,15 +93,19 @@ public final class Lanes {
     return new Lane(toHome);
   }
 
-  /** The tasks of one group. Each task sees the effects of the earlier ones. */
+  /**
+   * The tasks of one group. Each task sees the effects of the earlier ones. An idle lane does not
+   * store its next task, which would be work for the garbage collector.
+   */
   public final class Lane implements Executor {
     private final Executor toHome;
-    private final Queue<Runnable> tasks = new ThreadSafeQueue<>();
 
-    /** The number of tasks, including the one that runs. */
-    volatile int size;
+    /** Whether a task runs, or waits for its turn. Guarded by this lane. */
+    private boolean isBusy;
 
-    private volatile long readySince;
+    /** The tasks behind that one; null if there are none. Guarded by this lane. */
+    private @Nullable Queue<Runnable> later;
+
     private volatile CompletableFuture<?> overtaken = DONE;
 
     private Lane(Executor toHome) {
@@ -114,13 +115,24 @@ public final class Lanes {
     @Override
     @NotInlined
     public void execute(Runnable task) {
-      tasks.add(task);
-      if (SIZE.getAndIncrement(this) == 0) {
+      if (!addIfBusy(task)) {
         active.incrementAndGet();
-        enqueue();
+        enqueue(new Call(this, task));
         Worker worker = current;
         (worker == home ? toHome : worker.loop).execute(worker);
       }
+    }
+
+    private synchronized boolean addIfBusy(Runnable task) {
+      if (!isBusy) {
+        isBusy = true;
+        return false;
+      }
+      if (later == null) {
+        later = new ArrayDeque<>(2);
+      }
+      later.add(task);
+      return true;
     }
 
     /** Completes when the tasks have returned that {@link Lanes#overtake} has passed. */
@@ -128,38 +140,47 @@ public final class Lanes {
       return overtaken;
     }
 
-    private void enqueue() {
-      readySince = clock.nanos();
-      ready.add(this);
-      if (active.get() > 1) {
-        watchIn(limits.waiting().toNanos());
-      }
-    }
-
-    /** Ends the turn of a task. Returns whether the lane needs another turn. */
-    private boolean endTurn() {
-      if (SIZE.decrementAndGet(this) > 0) {
-        enqueue();
-        return true;
-      }
-      if (active.decrementAndGet() == 0) {
+    /** Ends the present task, and returns the next one; null if there is none. */
+    private @Nullable Call next() {
+      Runnable task = poll();
+      if (task == null && active.decrementAndGet() == 0) {
         tellIdle();
       }
-      return false;
+      return task == null ? null : new Call(this, task);
+    }
+
+    private synchronized @Nullable Runnable poll() {
+      Runnable task = later == null ? null : later.poll();
+      if (task == null) {
+        later = null;
+        isBusy = false;
+      }
+      return task;
     }
   }
 
-  /** A task that runs. It ends once: when it returns, or when it is overtaken. */
+  /** A task that may run, or runs. It ends once: when it returns, or when it is overtaken. */
   private static final class Call {
     final Lane lane;
-    final long since;
+    final Runnable task;
+
+    /** When it began to wait for its turn, and later when it began to run. */
+    volatile long since;
 
     /** Null until it ends. Then a future that completes when the task has returned. */
     final AtomicReference<@Nullable CompletableFuture<?>> end = new AtomicReference<>();
 
-    Call(Lane lane, long since) {
+    Call(Lane lane, Runnable task) {
       this.lane = lane;
-      this.since = since;
+      this.task = task;
+    }
+  }
+
+  private void enqueue(Call next) {
+    next.since = clock.nanos();
+    ready.add(next);
+    if (active.get() > 1) {
+      watchIn(limits.waiting().toNanos());
     }
   }
 
@@ -171,9 +192,10 @@ public final class Lanes {
     /** Guarded by the lock of {@link Lanes}. */
     boolean isRetired;
 
-    /** The last task, if its lane has further ones and is not in the queue. Thread: the loop. */
-    private @Nullable Call unfinished;
+    /** The next task of the last lane, if it is not in the queue. Thread: the loop. */
+    private @Nullable Call following;
 
+    private long lastSince;
     private long turnSince;
 
     Worker(TaskLoop loop) {
@@ -184,14 +206,15 @@ public final class Lanes {
     @NotInlined
     public void run() {
       long now = clock.nanos();
-      Lane lane = nextLane(now);
-      if (lane == null) {
+      Call mine = nextCall(now);
+      if (mine == null) {
         return;
       }
-      Call mine = new Call(lane, now);
+      mine.since = now;
+      lastSince = now;
       call.set(mine);
       try {
-        lane.tasks.remove().run();
+        mine.task.run();
       } finally {
         call.compareAndSet(mine, null);
         returned(mine);
@@ -206,31 +229,34 @@ public final class Lanes {
       CompletableFuture<?> overtaken = mine.end.compareAndExchange(null, DONE);
       if (overtaken != null) {
         overtaken.complete(null);
-      } else if (this == home && mine.lane.size > 1) {
-        SIZE.decrementAndGet(mine.lane);
-        unfinished = mine;
+        return;
+      }
+      Call next = mine.lane.next();
+      if (next != null && this == home) {
+        following = next;
         loop.execute(this);
-      } else if (mine.lane.endTurn()) {
-        Worker next = isClosing ? this : current; // A closed loop takes only its own tasks.
-        next.loop.execute(next);
+      } else if (next != null) {
+        enqueue(next);
+        Worker worker = isClosing ? this : current; // A closed loop takes only its own tasks.
+        worker.loop.execute(worker);
       }
     }
 
-    private @Nullable Lane nextLane(long now) {
-      Call last = unfinished;
-      unfinished = null;
+    private @Nullable Call nextCall(long now) {
+      Call next = following;
+      following = null;
       // A clock that stands still ends the turn, which could otherwise last for ever.
-      if (last != null && now != last.since && now - turnSince < TURN_NANOS) {
-        return last.lane;
+      if (next != null && now != lastSince && now - turnSince < TURN_NANOS) {
+        return next;
       }
       turnSince = now;
-      if (last != null) {
-        last.lane.enqueue();
+      if (next != null) {
+        enqueue(next);
       }
       Worker present = current;
       if (this == present || isClosing) {
         return ready.poll();
-      } else if (last != null) {
+      } else if (next != null) {
         present.loop.execute(present);
       }
       return null;
@@ -252,11 +278,11 @@ public final class Lanes {
   /** Runs repeatedly while lanes wait. Thread: the loop of the timers. */
   private void watch() {
     isWatching.set(false);
-    Lane next = ready.peek();
+    Call next = ready.peek();
     if (next == null) {
       return;
     }
-    long left = limits.waiting().toNanos() - (clock.nanos() - next.readySince);
+    long left = limits.waiting().toNanos() - (clock.nanos() - next.since);
     long running = limits.running().toNanos();
     if (left <= 0 && current.blockedFor(running) != null && !relieve(limits.spares())) {
       left = limits.waiting().toNanos();
@@ -332,7 +358,10 @@ public final class Lanes {
       CompletableFuture<Void> returned = new CompletableFuture<>();
       if (blocked != null && blocked.end.compareAndSet(null, returned)) {
         blocked.lane.overtaken = CompletableFuture.allOf(blocked.lane.overtaken, returned);
-        boolean unused = blocked.lane.endTurn();
+        Call next = blocked.lane.next();
+        if (next != null) {
+          enqueue(next);
+        }
       }
     }
     passBlocked(nanos);

@@ -14,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +32,9 @@ public final class MachineLife {
 
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
+  private static final AtomicIntegerFieldUpdater<MachineLife> ENDING =
+      AtomicIntegerFieldUpdater.newUpdater(MachineLife.class, "isEnding");
+
   private final int group;
   private final Labels labels;
   private final List<CloseableMachine> own;
@@ -41,7 +44,10 @@ public final class MachineLife {
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final Runnable onClose;
-  private final AtomicBoolean isEnding = new AtomicBoolean();
+
+  /** 1 from the first call of {@link #end} on, else 0. */
+  private volatile int isEnding;
+
   private volatile CompletableFuture<Void> opened = DONE;
   private volatile Supplier<CompletableFuture<Void>> stopUse = () -> DONE;
 
@@ -124,7 +130,7 @@ public final class MachineLife {
 
   /** Ends the use of the machines, and then closes them. Can be repeated. Never fails. */
   public CompletableFuture<Void> end() {
-    if (isEnding.compareAndSet(false, true)) {
+    if (ENDING.compareAndSet(this, 0, 1)) {
       announceEnd();
       var unused = opened.thenCompose(nothing -> stopUse.get()).thenRun(this::close);
     }
@@ -133,7 +139,7 @@ public final class MachineLife {
 
   /** Returns whether {@link #end} was called. If not, it waits for an opening that has begun. */
   public boolean isEnding() {
-    return isEnding.get();
+    return isEnding == 1;
   }
 
   /** Closes the machines, the last one first. No thread may use them any more. */

@@ -51,14 +51,18 @@ public final class SteadyClock implements WallClocks.OwnClock {
   }
 
   private long jumpAt(Anchor reading) {
-    long difference = reading.millis - anchor.at(reading.nanos);
+    return jumpAt(reading.millis, reading.nanos);
+  }
+
+  private long jumpAt(long millis, long nanos) {
+    long difference = millis - anchor.at(nanos);
     return Math.abs(difference) > MAX_STEP_MILLIS ? difference : 0;
   }
 
   @Override
   public long millis() {
-    Anchor reading = read();
-    return reading.millis - jumpAt(reading);
+    long millis = clock.wallMillis();
+    return millis - jumpAt(millis, clock.nanos());
   }
 
   @Override

@@ -34,7 +34,19 @@ class GroupSenderTest {
   private final GroupSender sender = senderOf(0);
 
   private GroupSender senderOf(int group) {
-    return new GroupSender(group, new Recorder(), null, () -> Decision.NONE, announcer, null);
+    GroupSender.Source source =
+        new GroupSender.Source() {
+          @Override
+          public void serve(int node, Message.Learned answer) {
+            throw new AssertionError("No test sends values for catching up");
+          }
+
+          @Override
+          public Decision decision() {
+            return Decision.NONE;
+          }
+        };
+    return new GroupSender(group, new Recorder(), source, announcer, null);
   }
 
   private static List<Ready.Send> toAll(Message message) {

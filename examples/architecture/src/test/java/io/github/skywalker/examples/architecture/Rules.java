@@ -329,6 +329,7 @@ final class Rules {
               || outermost.equals(ROOT + "util.NotInlined")
               || ((outermost.startsWith(ROOT + "util.Byte")
                       || outermost.equals(ROOT + "util.IntMap")
+                      || outermost.equals(ROOT + "util.NodeIds")
                       || outermost.equals(ROOT + "util.SmallLists")
                       || outermost.equals(ROOT + "util.ExceptionText"))
                   && usesOnlyPureTypes(type, asked));

@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -309,7 +310,7 @@ public final class PeerGroups {
   }
 
   public boolean isConnected(int node) {
-    return connected.contains(node);
+    return connected.contains(NodeIds.boxed(node));
   }
 
   /**
