@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Captures the state of a group's machines for checkpoints, digests and queries. */
 public final class Captures {
@@ -29,7 +30,9 @@ public final class Captures {
   private final MachineRunner runner;
   private final ApplyQueue queue;
   private final Executor loop;
-  private final CapturedStates captured = new CapturedStates();
+
+  /** Null until the first capture. Written by the apply loop. */
+  private volatile @Nullable CapturedStates captured;
 
   Captures(MachineRunner runner, ApplyQueue queue, Executor loop) {
     this.runner = runner;
@@ -70,7 +73,7 @@ public final class Captures {
             }
             return;
           }
-          captured.add(capture);
+          captured().add(capture);
           then.captured(capture);
         });
   }
@@ -93,7 +96,7 @@ public final class Captures {
       digests.values().forEach(StateDigest::close);
       digests.clear();
     }
-    digests.replaceAll((machine, digest) -> captured.add(digest, this::callFailed));
+    digests.replaceAll((machine, digest) -> captured().add(digest, this::callFailed));
     return digests;
   }
 
@@ -102,7 +105,7 @@ public final class Captures {
     // The node may have closed the loop that would answer it.
     return runner.isStopped()
         ? Optional.empty()
-        : machine.captureQuery(question).map(captured::add);
+        : machine.captureQuery(question).map(query -> captured().add(query));
   }
 
   /**
@@ -127,7 +130,14 @@ public final class Captures {
 
   /** Returns a future that completes when all captured states are closed. Thread: any. */
   public CompletableFuture<Void> allClosed() {
-    return captured.closed();
+    return captured == null ? CompletableFuture.completedFuture(null) : captured.closed();
+  }
+
+  private synchronized CapturedStates captured() {
+    if (captured == null) {
+      captured = new CapturedStates();
+    }
+    return captured;
   }
 
   /** Returns whether an exception of a machine concerns the state of this replica as a whole. */

@@ -1,8 +1,8 @@
 package io.github.skywalker.machine;
 
-import java.util.List;
 import io.github.skywalker.machine.SessionResult.Kind;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +113,8 @@ class ResultQueue {
   }
 
   private SessionResult resultAt(int index) {
-    return new SessionResult(KINDS.get((int) read(index, KIND)), read(index, NUMBER), outputAt(index));
+    return new SessionResult(
+        KINDS.get((int) read(index, KIND)), read(index, NUMBER), outputAt(index));
   }
 
   private @Nullable Object outputAt(int index) {

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @VirtualTime
 final class IdleReplicaTest {
-  private static final long MAX_BYTES = 10_800;
-  private static final long MAX_OBJECTS = 250;
+  private static final long MAX_BYTES = 9_500;
+  private static final long MAX_OBJECTS = 200;
 
   private static final int NODES = 3;
 

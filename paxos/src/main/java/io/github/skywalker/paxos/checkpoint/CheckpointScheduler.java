@@ -173,7 +173,22 @@ public final class CheckpointScheduler {
     this.inUse = inUse;
     this.space =
         new CheckpointSpace(
-            kept, inUse, cleaner, background, () -> closed, applier.storesOwnState(), () -> bytes);
+            kept,
+            inUse,
+            cleaner,
+            background,
+            applier.storesOwnState(),
+            new CheckpointSpace.Progress() {
+              @Override
+              public boolean isClosed() {
+                return closed;
+              }
+
+              @Override
+              public long loggedBytes() {
+                return bytes;
+              }
+            });
     this.clock = context.clock();
     this.measureAt = clock.nanos();
     this.callbacks = context.callbacks();

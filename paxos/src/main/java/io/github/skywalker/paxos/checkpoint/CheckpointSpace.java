@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +24,14 @@ public final class CheckpointSpace {
   private static final AtomicLongFieldUpdater<CheckpointSpace> OWED =
       AtomicLongFieldUpdater.newUpdater(CheckpointSpace.class, "owedBytes");
 
+  /** The state of the group's checkpointing. Thread: any. */
+  interface Progress {
+    boolean isClosed();
+
+    /** Returns the size of the values since the last capture. */
+    long loggedBytes();
+  }
+
   private static final AtomicIntegerFieldUpdater<CheckpointSpace> DROPPING =
       AtomicIntegerFieldUpdater.newUpdater(CheckpointSpace.class, "isDropping");
 
@@ -33,7 +39,7 @@ public final class CheckpointSpace {
   private final CheckpointPins inUse;
   private final LogCleaner cleaner;
   private final Executor background;
-  private final BooleanSupplier isClosed;
+  private final Progress progress;
   private final boolean storesOwnState;
 
   /** 1 while a task of {@link #dropOld} waits, else 0. */
@@ -41,9 +47,6 @@ public final class CheckpointSpace {
 
   /** The growth of the last copy for each byte of the log before it; 0 to 1. */
   private volatile double growthRate;
-
-  /** The size of the values since the last capture. */
-  private final LongSupplier loggedBytes;
 
   /** The size of the values that machines with own files may not have written to them yet. */
   private volatile long owedBytes;
@@ -56,16 +59,14 @@ public final class CheckpointSpace {
       CheckpointPins inUse,
       LogCleaner cleaner,
       Executor background,
-      BooleanSupplier isClosed,
       boolean storesOwnState,
-      LongSupplier loggedBytes) {
-    this.loggedBytes = loggedBytes;
+      Progress progress) {
     this.storesOwnState = storesOwnState;
     this.kept = kept;
     this.inUse = inUse;
     this.cleaner = cleaner;
     this.background = background;
-    this.isClosed = isClosed;
+    this.progress = progress;
   }
 
   /**
@@ -125,12 +126,12 @@ public final class CheckpointSpace {
 
   /** Returns the space that the next checkpoint probably needs for its copies. */
   public long roomBytes() {
-    return roomAfter(loggedBytes.getAsLong());
+    return roomAfter(progress.loggedBytes());
   }
 
   /** Like {@link #roomBytes}, for the {@linkplain #rounded rounded} size of the values. */
   public long roundedRoomBytes() {
-    return roomAfter(rounded(loggedBytes.getAsLong()));
+    return roomAfter(rounded(progress.loggedBytes()));
   }
 
   private long roomAfter(long valueBytes) {
@@ -152,7 +153,7 @@ public final class CheckpointSpace {
    * Returns the size of the values that machines have stored in their files since the last capture.
    */
   public long storedBytes() {
-    return storesOwnState ? loggedBytes.getAsLong() : 0;
+    return storesOwnState ? progress.loggedBytes() : 0;
   }
 
   /** Returns the size of the files that the newest checkpoint has linked. */
@@ -175,7 +176,7 @@ public final class CheckpointSpace {
     background.execute(
         () -> {
           try {
-            if (hasSuspect() && !isClosed.getAsBoolean()) {
+            if (hasSuspect() && !progress.isClosed()) {
               kept.suspect().delete();
               log.warn(
                   "Group {}: the state that was kept for an inspection is deleted, because the disk"
@@ -239,7 +240,7 @@ public final class CheckpointSpace {
 
   /** Returns whether the checkpoints may be deleted or replaced now. */
   public boolean mayDelete() {
-    return !isClosed.getAsBoolean() && !kept.markers().isDamaged() && !cleaner.isPaused();
+    return !progress.isClosed() && !kept.markers().isDamaged() && !cleaner.isPaused();
   }
 
   /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */

@@ -13,9 +13,6 @@ final class ChosenTail {
 
   private byte[][] values = new byte[2][];
 
-  /** The size of each value, so that a removal need not read the value from memory. */
-  private int[] sizes = new int[2];
-
   private int first;
   private int count;
   private long bytes;
@@ -31,22 +28,20 @@ final class ChosenTail {
 
   /** Returns a value by its distance from the oldest one. */
   Value get(int index) {
-    return Value.ofValid(
-        Objects.requireNonNull(values[position(Objects.checkIndex(index, count))]));
+    return Value.ofValid(values[position(Objects.checkIndex(index, count))]);
   }
 
   void addNewest(Value value) {
     if (count == values.length) {
       resize(2 * count);
     }
-    int at = position(count++);
-    values[at] = value.bytes();
-    sizes[at] = value.bytes().length;
-    bytes += sizes[at];
+    values[position(count++)] = value.bytes();
+    bytes += value.bytes().length;
   }
 
+  @SuppressWarnings("NullAway") // Only the used places of the ring are read.
   void removeOldest() {
-    bytes -= sizes[first];
+    bytes -= values[first].length;
     values[first] = null;
     first = position(1);
     count--;
@@ -67,13 +62,12 @@ final class ChosenTail {
 
   private void resize(int length) {
     byte[][] moreValues = new byte[length][];
-    int[] moreSizes = new int[length];
+
     for (int i = 0; i < count; i++) {
       moreValues[i] = values[position(i)];
-      moreSizes[i] = sizes[position(i)];
     }
     values = moreValues;
-    sizes = moreSizes;
+
     first = 0;
   }
 }

@@ -45,6 +45,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   /** With this many events that wait for the start, further messages are dropped. */
   private static final int MAX_EARLY_EVENTS = 8;
+
   private static final AtomicIntegerFieldUpdater<GroupLoop> GRANTS_CHANGED =
       AtomicIntegerFieldUpdater.newUpdater(GroupLoop.class, "grantsChanged");
 

@@ -18,6 +18,7 @@ import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.SmallLists;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedList;
 import java.util.List;
@@ -50,6 +51,9 @@ public final class GroupReads {
 
   /** The pause between two searches for reads that have timed out. */
   static final long SWEEP_NANOS = 100_000_000;
+
+  /** Stays empty. */
+  private static final Queue<Batch> NO_BATCHES = new ArrayDeque<>(0);
 
   private static final long NOT_RUNNING = Long.MIN_VALUE;
 
@@ -141,9 +145,11 @@ public final class GroupReads {
   /** Null until a machine captures its state for a query. */
   private volatile @Nullable CapturedReads captured;
 
-  /** The closed batches, oldest first. Some may have ended. Thread: group loop. */
-  @SuppressWarnings("JdkObsolete") // An empty ArrayDeque would keep the array of a burst.
-  private final Queue<Batch> waiting = new LinkedList<>();
+  /**
+   * The closed batches, oldest first; {@link #NO_BATCHES} before the first read. Some may have
+   * ended. Thread: group loop.
+   */
+  private Queue<Batch> waiting = NO_BATCHES;
 
   /** Whether a search for reads that have timed out is scheduled. Thread: group loop. */
   private boolean sweeping;
@@ -323,7 +329,7 @@ public final class GroupReads {
     while (!waiting.isEmpty() && waiting.element().ended.get()) {
       waiting.remove();
     }
-    waiting.add(batch);
+    addWaiting(batch);
     sweepLater();
     if (suspension != null && (batch.hasFunctions || groupEnd == null)) {
       fail(batch, suspension);
@@ -338,6 +344,17 @@ public final class GroupReads {
       }
       step.accept(new Event.Read(batch, batch.consistency != ReadConsistency.LEASE, until));
     }
+  }
+
+  @SuppressWarnings({
+    "JdkObsolete",
+    "ReferenceEquality"
+  }) // An ArrayDeque would keep the array of a burst.
+  private void addWaiting(Batch batch) {
+    if (waiting == NO_BATCHES) {
+      waiting = new LinkedList<>();
+    }
+    waiting.add(batch);
   }
 
   private void sweepLater() {

@@ -38,6 +38,8 @@ final class GroupSender implements Announcer.Holder {
     Decision decision();
   }
 
+  private static final int[] NO_PEERS = {};
+
   private final int group;
   private final Network network;
   private final Source source;
@@ -46,7 +48,7 @@ final class GroupSender implements Announcer.Holder {
 
   /* The last announcement that was held back, with its receivers. Only the count changes often. */
   private Ballot heldBallot = Ballot.ZERO;
-  private int[] heldFor = {};
+  private int[] heldFor = NO_PEERS;
   private long heldUpTo;
 
   /** Whether that announcement is neither sent nor replaced. */

@@ -15,7 +15,7 @@ final class ProposalQueue {
   private record Link(Event.Proposal proposal, @Nullable Link older, int count) {}
 
   @SuppressWarnings("NullAway") // A class literal has no annotation.
-private static final AtomicReferenceFieldUpdater<ProposalQueue, @Nullable Link> NEWEST =
+  private static final AtomicReferenceFieldUpdater<ProposalQueue, @Nullable Link> NEWEST =
       AtomicReferenceFieldUpdater.newUpdater(ProposalQueue.class, Link.class, "newest");
 
   private volatile @Nullable Link newest;

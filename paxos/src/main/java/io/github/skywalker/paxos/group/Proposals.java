@@ -82,7 +82,8 @@ public final class Proposals {
   /** What the last view has shown. Thread: group loop. */
   private boolean hasManyUnexecuted;
 
-  private final EndedSessions endedSessions = new EndedSessions();
+  /** Null until a client ends a session. */
+  private volatile @Nullable EndedSessions endedSessions;
 
   /** Null until a caller waits for room. */
   private volatile @Nullable RoomWaiters waiters;
@@ -246,11 +247,18 @@ public final class Proposals {
 
   /** Ends a session with the next proposal of this node. If that fails, the session expires. */
   public void endSession(long session) {
-    long[] due = endedSessions.add(session);
+    long[] due = endedSessions().add(session);
     if (due.length > 0) {
       addEnds(due, queue::add);
       queued(clock.nanos());
     }
+  }
+
+  private synchronized EndedSessions endedSessions() {
+    if (endedSessions == null) {
+      endedSessions = new EndedSessions();
+    }
+    return endedSessions;
   }
 
   private void addEnds(long[] sessions, Consumer<Event.Proposal> to) {
@@ -412,7 +420,7 @@ public final class Proposals {
   List<Event.Proposal> drain() {
     wakeup.taking();
     List<Event.Proposal> proposals = queue.takeAll();
-    if (!proposals.isEmpty()) {
+    if (!proposals.isEmpty() && endedSessions != null) {
       addEnds(endedSessions.take(), proposals::add);
     }
     return proposals;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,10 @@ public final class MachineLife {
 
   private static final AtomicIntegerFieldUpdater<MachineLife> ENDING =
       AtomicIntegerFieldUpdater.newUpdater(MachineLife.class, "isEnding");
+
+  @SuppressWarnings("rawtypes") // A class literal has no type argument.
+  private static final AtomicReferenceFieldUpdater<MachineLife, CompletableFuture> OPENED =
+      AtomicReferenceFieldUpdater.newUpdater(MachineLife.class, CompletableFuture.class, "opened");
 
   private final int group;
   private final Labels labels;
@@ -96,6 +101,7 @@ public final class MachineLife {
   public CompletableFuture<Void> beginOpening() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     opened = done;
+    var unused = done.thenRun(() -> OPENED.compareAndSet(this, done, DONE)); // Frees the future.
     return done;
   }
 
