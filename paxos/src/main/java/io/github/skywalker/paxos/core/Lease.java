@@ -176,13 +176,18 @@ public final class Lease {
             .noneMatch(i -> now.member(i) == member && now.stamp(i).equals(granted));
   }
 
-  /** Whether the next grants of connected members extend the lease without more confirmations. */
-  boolean isRenewed() {
+  /**
+   * Whether the next grants of connected members extend the lease without more confirmations.
+   *
+   * @param until a member counts only if its newest grant lasts beyond this time
+   */
+  boolean isRenewed(long until) {
     int[] nodes = view.voters.nodes();
     int renewing = 0;
     for (int node : nodes) {
       boolean grantsAgain =
-          !grants.isDisconnected(node) && !grants.stampOf(node).equals(GrantStamp.NONE);
+          !grants.isDisconnected(node)
+              && Grants.left(grants.heldUntil(node, grants.stampOf(node)), until) > 0;
       renewing += node == self || (grantsAgain && !lacksConfirmation(node)) ? 1 : 0;
     }
     return renewing > nodes.length / 2;

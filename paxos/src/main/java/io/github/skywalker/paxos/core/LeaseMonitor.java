@@ -64,7 +64,8 @@ final class LeaseMonitor {
     for (int node : voters.nodes()) {
       if (lease.lacksConfirmation(node)
           && !(awaitsOpening && out.deliveries().isUnopenedAt(node))) {
-        return areSettled || !lease.isRenewed();
+        // The next check comes within half a lease, and the answers need some time.
+        return areSettled || !lease.isRenewed(now + leaseNanos / 2 + leaseNanos / 10);
       }
     }
     return false;

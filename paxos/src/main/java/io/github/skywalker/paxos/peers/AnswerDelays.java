@@ -32,6 +32,12 @@ final class AnswerDelays {
     long lastAnswered;
     long shortest = Long.MAX_VALUE;
 
+    /** The {@link #count} at the end of the last pause. */
+    long pausedAt = -SAMPLES;
+
+    /** Whether the peer has answered in time since a pause that is among the samples. */
+    boolean hasResumed;
+
     /** The delay that half of the answers have reached. A single pause hardly changes it. */
     long delay() {
       long[] sorted = roundTrips.clone();
@@ -60,12 +66,22 @@ final class AnswerDelays {
   /** A peer has answered a heartbeat. */
   void answered(int node, long sent, long now) {
     Peer peer = peers.computeIfAbsent(node, id -> new Peer());
-    // The answers after a pause of either node arrive together, and count as one.
+    // The answers after a pause of either node arrive together. They count as one, unless the pause
+    // follows another one.
     long moment = leaseNanos / SPACING_PARTS / 4;
-    boolean isInBurst = now - peer.lastSampled < moment && now - sent - moment > peer.shortest;
+    boolean isLate = now - sent - moment > peer.shortest;
     peer.lastAnswered = now;
     peer.shortest = Math.min(peer.shortest, now - sent);
-    if (peer.count == 0 || (sent - peer.lastSent >= leaseNanos / SPACING_PARTS && !isInBurst)) {
+    if (peer.count > 0 && sent - peer.lastSent < leaseNanos / SPACING_PARTS) {
+      return;
+    }
+    boolean isInBurst = isLate && now - peer.lastSampled < moment;
+    if (isInBurst) {
+      peer.pausedAt = peer.count;
+    } else if (!isLate) {
+      peer.hasResumed = peer.count - peer.pausedAt < SAMPLES;
+    }
+    if (!isInBurst || peer.hasResumed) {
       peer.roundTrips[(int) (peer.count++ % SAMPLES)] = now - sent;
       peer.lastSent = sent;
       peer.lastSampled = now;

@@ -44,6 +44,17 @@ class AnswerDelaysTest {
   }
 
   @Test
+  void pausesThatAreTenAnswersApartMakeNoPeerSlow() {
+    for (int pause = 0; pause < 3; pause++) {
+      beat(11, 1, 1);
+      for (long left = 4_000; left > 0; left -= 400) {
+        beat(1, left, 1);
+        assertEquals(Map.of(), delays.slowPeers());
+      }
+    }
+  }
+
+  @Test
   void aDistantPeerIsNotSlow() {
     beat(20, 300, 1);
     assertEquals(Map.of(), delays.slowPeers());

@@ -104,13 +104,16 @@ public final class LinkWatch {
     wanted.removeIf(node -> !heard.contains(node) && network.failure(node).isEmpty());
     noteCuts(wanted, reached, now);
     boolean isSlow = noteSlowness(reports, now);
+    // Rule N3: the groups in which this node has caught up may have no other good master.
+    boolean isNeeded =
+        links.cut().stream().anyMatch(link -> link.low() != self && link.high() != self);
     LinkReport own =
         new LinkReport(
             reached,
             new TreeSet<>(cutUntil.keySet()),
             heartbeats.slowPeers(),
             isHeld(now),
-            isCatchingUp || heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
+            (isCatchingUp && !isNeeded) || heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
             roundTrips.report(reached, now));
     heartbeats.setLinks(own);
     reports.put(self, own);
