@@ -65,7 +65,7 @@ public final class ChosenLog {
       Operations operations,
       Figures figures) {
     // Otherwise a GroupHistory or a ReferenceExecution checks the proposals.
-    this.knowsCalls = group < Catalog.GROUP && !scenario.hasReleases();
+    this.knowsCalls = group < Catalog.GROUP && scenario != Scenario.RELEASES;
     this.group = group;
     this.judge = judge;
     this.operations = operations;

@@ -106,8 +106,6 @@ public enum Scenario {
 
   /** Commands throw and are skipped, and nodes change their releases; see {@code ReleasesRun}. */
   RELEASES,
-  /** Like {@link #RELEASES}, in a managed cluster. */
-  ROLLOUTS,
 
   /** Files that machines share with their checkpoints are damaged; see {@code SharedFiles}. */
   FILES,
@@ -167,15 +165,9 @@ public enum Scenario {
   public boolean isManaged() {
     return this == MANAGED
         || this == RETURNS
-        || this == ROLLOUTS
         || this == FEEDS
         || this == MANAGED_WITNESSES
         || this == MIXED;
-  }
-
-  /** Whether machines throw and have versions. */
-  public boolean hasReleases() {
-    return this == RELEASES || this == ROLLOUTS;
   }
 
   /** Whether a {@link Script} drives the run, in place of random clients and faults. */
@@ -230,7 +222,7 @@ public enum Scenario {
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
   boolean hasWrongClocks() {
     return !placesMasters()
-        && !hasReleases()
+        && this != RELEASES
         && this != SENDERS
         && this != MIXED
         && !hasManagedScript();
@@ -242,7 +234,7 @@ public enum Scenario {
       case MIXED -> Feature.draw(draws);
       case FEEDS -> Set.of(Feature.FEEDS, Feature.CONSUMERS, Feature.MESSAGES);
       case PROMISES -> Set.of(Feature.MESSAGES);
-      case RELEASES, ROLLOUTS -> Set.of(Feature.VERSIONS, Feature.SKIPS);
+      case RELEASES -> Set.of(Feature.VERSIONS, Feature.SKIPS);
       default -> Set.of();
     };
   }
@@ -459,7 +451,7 @@ public enum Scenario {
               .part("distance", 0, 0.5)
               .no("long ways");
       case RELEASES ->
-          withReleases(small().always(Fault.CHANGES))
+          withReleases()
               .part("cluster", 0, 0.7)
               .part("few", 0, 1)
               .part("fast failover", 0, 0.5)
@@ -468,10 +460,6 @@ public enum Scenario {
               .part("load", 0, 0.6)
               .part("fill", 0, 0.2)
               .part("writes that attract a crash", 0.4, 1);
-      case ROLLOUTS ->
-          withReleases(managed())
-              .sometimes(Fault.LOST_DISKS, Fault.RETIREMENTS)
-              .part("groups", 0, 0.35);
       case FOUNDERS ->
           scripted()
               .always(Fault.CHANGES)
@@ -630,8 +618,9 @@ public enum Scenario {
         .part("writes that attract a crash", 0.4, 1);
   }
 
-  private static Bias withReleases(Bias cluster) {
-    return cluster
+  private static Bias withReleases() {
+    return small()
+        .always(Fault.CHANGES)
         .often(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS, Fault.LOSS)
         .sometimes(Fault.REPETITION, Fault.LATE_REPETITION, Fault.REORDERING, Fault.FULL_QUEUES)
         .sometimes(Fault.RESETS, Fault.CORRUPTION, Fault.STALLS)
@@ -733,7 +722,7 @@ public enum Scenario {
               "transfers on their way at a restore");
       case MIXED -> List.of("steps of managed scripts", "routed proposal: OK", "query: OK");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded", "entries with a run");
-      case RELEASES, ROLLOUTS ->
+      case RELEASES ->
           List.of("machines that threw", "skip: OK", "versions raised", "membership changes");
     };
   }

@@ -53,6 +53,12 @@ public final class ReferenceExecution {
     /** The build whose bug it triggers; null if there is none. */
     public @Nullable Build triggers;
 
+    /**
+     * Whether it changes only the state of the {@link ReleasedMachine}. A skip recalls no event and
+     * no message of a replica that has executed the command.
+     */
+    public boolean hasNoEffects;
+
     public @Nullable ProposeResult result;
 
     /** Its index among the chosen commands; -1 until it is chosen. */

@@ -7,12 +7,15 @@ import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,11 @@ public final class ReleasedMachines {
   /** The replicas that have deleted a checkpoint because of a skip. */
   private final Set<Place> withoutCheckpoint = new HashSet<>();
 
+  /** The processes in which each command throws that a corrected machine executes. */
+  private final List<Predicate<SimProcess>> correctable = new ArrayList<>();
+
+  private long lastFaultyStart = Long.MAX_VALUE;
+
   public ReleasedMachines(Script script, Oracle oracle) {
     this.script = script;
     this.oracle = oracle;
@@ -84,8 +92,35 @@ public final class ReleasedMachines {
     return running.getOrDefault(process, 0);
   }
 
-  public long startedAt(SimProcess process) {
-    return startedAt.getOrDefault(process, 0L);
+  /**
+   * Draws the processes in which a command throws: all of them, or, until a corrected machine is
+   * released, those of one host, of all other hosts, or of all hosts.
+   */
+  public Predicate<SimProcess> drawBug(SplittableRandom random, ReferenceExecution group) {
+    long correctedAt =
+        script.fabric.scheduler().now() + random.nextLong(4 * script.swarm.leaseNanos);
+    Predicate<SimProcess> isOld =
+        process -> startedAt.getOrDefault(process, 0L) <= Math.min(correctedAt, lastFaultyStart);
+    List<Integer> members = List.copyOf(group.members());
+    int one = members.get(random.nextInt(members.size()));
+    int kind = random.nextInt(6);
+    if (kind > 2) {
+      return process -> true;
+    }
+    Predicate<SimProcess> bug =
+        isOld.and(process -> kind == 2 || (process.nodeId() == one) == (kind == 0));
+    correctable.add(bug);
+    return bug;
+  }
+
+  /** Gives all processes that start from now on the corrected machines. */
+  public void releaseCorrections() {
+    lastFaultyStart = script.fabric.scheduler().now() - 1;
+  }
+
+  /** Whether a command throws in a process that a corrected machine executes. */
+  public boolean lacksCorrection(SimProcess process) {
+    return correctable.stream().anyMatch(bug -> bug.test(process));
   }
 
   /** Returns the references of the groups that some node has opened, and that are not deleted. */

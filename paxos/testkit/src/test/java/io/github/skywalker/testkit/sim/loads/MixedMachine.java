@@ -20,11 +20,13 @@ import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.MachineDisk;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
@@ -57,6 +59,9 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
   private final int version;
   private final TransferMachine transfers;
   private final Divergences.Mark mark;
+
+  /** See {@link ReferenceExecution.Command#hasNoEffects}. */
+  private final Predicate<ByteBuffer> hasNoEffects;
 
   /** Returns the part of the digest that depends on the host; empty if the run has no digests. */
   private final Supplier<Optional<Byte>> digestError;
@@ -94,6 +99,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       @Nullable Observed observed,
       @Nullable MachineDisk stored,
       Divergences.Mark mark,
+      Predicate<ByteBuffer> hasNoEffects,
       Supplier<Optional<Byte>> digestError,
       Supplier<Path> newDirectory) {
     this.process = process;
@@ -104,6 +110,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     this.observed = observed;
     this.stored = stored;
     this.mark = mark;
+    this.hasNoEffects = hasNoEffects;
     this.digestError = digestError;
     boolean hasFiles = process.host().swarm().has(Feature.IMMUTABLE_FILES);
     this.newSegments =
@@ -246,7 +253,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     if (execution.isDiskFull()) {
       count(Feature.FULL_DISKS);
     }
-    if (observed != null && execution.sender().isEmpty() && execution.reply().isEmpty()) {
+    boolean isProposal = execution.sender().isEmpty() && execution.reply().isEmpty();
+    if (observed != null && isProposal) {
       var unused = observed.machine.execute(execution);
       var command = Objects.requireNonNull(observed.reference.get().find(execution.value()));
       if (command.triggers == observed.build && observed.build.bug() == Build.Bug.DIVERGES) {
@@ -257,6 +265,9 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
           && log.version() < execution.instance()) {
         count(Feature.FOLLOWERS);
       }
+    }
+    if (isProposal && hasNoEffects.test(execution.value())) {
+      return new byte[0];
     }
     return transfers.execute(execution);
   }

@@ -6,6 +6,8 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.ClientProcess;
@@ -103,6 +105,35 @@ public final class SpecialRequests {
             }
           });
     }
+  }
+
+  /**
+   * Begins the commands that throw on only some replicas, or until a restart. An orchestrator would
+   * wait for them without end.
+   */
+  public void beginUnevenFailures(BooleanSupplier maySkip) {
+    if (swarm.has(Feature.SKIPS)) {
+      clients.recur(
+          "propose a command that throws unevenly",
+          swarm.runNanos / 4,
+          operator,
+          (random, host, group) -> {
+            if (maySkip.getAsBoolean()) {
+              proposeUneven(random, host, releases.reference(group.id));
+            }
+          });
+    }
+  }
+
+  private void proposeUneven(SplittableRandom random, Host host, ReferenceExecution reference) {
+    int group = reference.group().group();
+    propose(host, group, 0, false);
+    Command command = reference.propose(host.process(), 0, releases.drawBug(random, reference));
+    command.hasNoEffects = true;
+    int number = clients.history(group).proposed(new Request()); // Both count the proposals.
+    Script.node(host)
+        .propose(group, Payload.of(number, 0), result -> reference.answered(command, result));
+    propose(host, group, 0, false);
   }
 
   /** Whether an attempt on a running node has no result. */

@@ -53,8 +53,8 @@ import org.jspecify.annotations.NullMarked;
  * </ol>
  *
  * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun} and {@link ReleasesRun} together.
- * A command that is skipped throws on all replicas, because a skip recalls no event and no message.
- * {@link Pairs} counts the combinations that have happened.
+ * A command that throws on only some replicas has no effects, because a skip recalls none. {@link
+ * Pairs} counts the combinations that have happened.
  *
  * <p>The cluster has four to six hosts. Each step of the orchestrator has only the faults of
  * messages, slow machines, and {@link RolloutFaults}, so that it must keep each majority. The run
@@ -179,6 +179,7 @@ final class MixedRun {
         observed,
         disk,
         divergences.mark(host, group),
+        value -> Objects.requireNonNull(releases.reference(group).find(value)).hasNoEffects,
         () -> disputes.digestError(host),
         () -> SEGMENTS.resolve(Integer.toString(++directories)));
   }
@@ -269,6 +270,7 @@ final class MixedRun {
     }
     operator.beginForFeatures();
     releaseOperator.beginDeployments();
+    requests.beginUnevenFailures(format::isOver);
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();
@@ -277,9 +279,12 @@ final class MixedRun {
 
   /** Returns false if the run has failed, or a group has lost its majority with the disks. */
   private boolean recover() {
+    releases.releaseCorrections(); // A former member that waits keeps its replica. Rule I5.
     for (Host host : script.hosts) {
       releases.install(host, releaseOperator.newest());
-      if (host.isUp() && releases.version(host.process()) != releaseOperator.newest()) {
+      if (host.isUp()
+          && (releases.version(host.process()) != releaseOperator.newest()
+              || releases.lacksCorrection(host.process()))) {
         host.kill();
       }
     }

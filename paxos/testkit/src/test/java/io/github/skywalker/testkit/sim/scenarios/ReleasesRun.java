@@ -1,8 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.GroupType;
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -12,12 +10,10 @@ import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
-import io.github.skywalker.testkit.sim.loads.CatalogOperator;
 import io.github.skywalker.testkit.sim.loads.ReleaseOperator;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Host;
-import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Payload;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
@@ -30,15 +26,15 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of a static or managed cluster in which commands throw and nodes change their releases,
- * while faults occur. Then the faults end, and the {@link ReleaseOperator} must get all groups to
- * serve in the newest version, with the state of the {@link ReferenceExecution}.
+ * The run of static groups in which commands throw and nodes change their releases, while faults
+ * occur. Then the faults end, and the {@link ReleaseOperator} must get all groups to serve in the
+ * newest version, with the state of the {@link ReferenceExecution}.
  *
  * <p>Some commands throw after they have changed the state: on all nodes, on one node, on all but
  * one, or until a corrected machine is deployed. The checks are:
@@ -72,8 +68,6 @@ final class ReleasesRun {
   private final FaultInjector faults;
   private final ReleasedMachines releases;
   private final ReleaseOperator operator;
-  private final ManagedHosts managed;
-  private final boolean isManaged;
 
   /** The process of each query that waits. */
   private final List<SimProcess> asking = new ArrayList<>();
@@ -88,8 +82,6 @@ final class ReleasesRun {
     this.faults = faults;
     this.releases = new ReleasedMachines(script, oracle);
     this.operator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
-    this.managed = new ManagedHosts(script);
-    this.isManaged = swarm.seed.scenario().isManaged();
   }
 
   /** Adds the machine to the options of a static group. */
@@ -97,34 +89,11 @@ final class ReleasesRun {
     return releases.addMachine(process, group);
   }
 
-  /** Returns the options of a managed process, whose groups get some limits. */
-  ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
-    releases.starts(process);
-    return managed.options(
-        process.host(),
-        new GroupType() {
-          @Override
-          public void configure(GroupOptions.Builder group) {
-            releases.addMachine(process, limits.apply(group));
-          }
-
-          @Override
-          public void removed(int group) {
-            releases.deleteFiles(process.host(), group);
-          }
-        });
-  }
-
   void play() {
     hosts.forEach(Host::start);
     script.await(
         "the newest format",
         () -> hosts.stream().allMatch(host -> Script.node(host).formats().isFinalized()));
-    if (isManaged) {
-      managed.watch();
-      script.awaitReady(hosts);
-      new CatalogOperator(script, agenda, oracle, faults.crashes(), managed).begin();
-    }
     operator.beginRepairs();
     operator.beginDeployments();
     recur("propose", swarm.proposeEveryNanos, this::proposeSome);
@@ -175,26 +144,9 @@ final class ReleasesRun {
   private void proposeBad(SplittableRandom random, Host host, ReferenceExecution group) {
     for (int left = random.nextInt(6) == 0 ? 2 : 1; left > 0; left--) {
       proposeSome(random, host, group);
-      var unused = propose(host, group, 0, drawBug(random, group));
+      var unused = propose(host, group, 0, releases.drawBug(random, group));
     }
     proposeSome(random, host, group);
-  }
-
-  /**
-   * Draws the processes in which a command throws: all of them, or, until a corrected machine is
-   * released, those of one host, of all other hosts, or of all hosts.
-   */
-  private Predicate<SimProcess> drawBug(SplittableRandom random, ReferenceExecution group) {
-    long correctedAt = fabric.scheduler().now() + random.nextLong(4 * swarm.leaseNanos);
-    Predicate<SimProcess> isOld = process -> releases.startedAt(process) <= correctedAt;
-    List<Integer> members = List.copyOf(group.members());
-    int one = members.get(random.nextInt(members.size()));
-    return switch (random.nextInt(6)) {
-      case 0 -> isOld.and(process -> process.nodeId() == one);
-      case 1 -> isOld.and(process -> process.nodeId() != one);
-      case 2 -> isOld;
-      default -> process -> true;
-    };
   }
 
   private Command propose(
@@ -263,7 +215,7 @@ final class ReleasesRun {
 
   /** The members before a change are needed until a later value is chosen. */
   private boolean hasLostMajority() {
-    Set<Integer> survivors = managed.survivors();
+    Set<Integer> survivors = sound().stream().map(Host::nodeId).collect(Collectors.toSet());
     return oracle.groups().stream()
         .filter(GroupOracle::isActive)
         .map(GroupOracle::chosen)
@@ -308,13 +260,13 @@ final class ReleasesRun {
     fabric.figures().count("clusters recovered");
   }
 
-  /** Waits until a host has acknowledged a command. In a static group, only members must. */
+  /** Waits until a host has acknowledged a command, if it is a member. */
   private void awaitService(Host host, ReferenceExecution group) {
     Command[] last = new Command[1];
     await(
         () -> {
           Command before = last[0];
-          if ((!isManaged && !group.members().contains(host.nodeId()))
+          if (!group.members().contains(host.nodeId())
               || (before != null && before.result != null && before.result.status() == Status.OK)) {
             return null;
           }

@@ -106,7 +106,6 @@ public final class Scenarios {
       case VOLUMES -> volumes();
       case MANAGED, RETURNS, FEEDS, MANAGED_WITNESSES -> managed();
       case RELEASES -> releases();
-      case ROLLOUTS -> rollouts();
       case MIXED -> mixed();
       default -> RandomRun.scriptOn(stage);
     };
@@ -189,12 +188,6 @@ public final class Scenarios {
                 .managed(run.options(process, options::limit))
                 .build(),
         run::play);
-  }
-
-  private ScenarioScript rollouts() {
-    ReleasesRun run = new ReleasesRun(script, stage.agenda(), stage.oracle(), stage.faults());
-    return new ScenarioScript(
-        (process, node) -> node.managed(run.options(process, options::limit)).build(), run::play);
   }
 
   private ScenarioScript mixed() {
