@@ -1,4 +1,7 @@
 package io.github.skywalker.examples.architecture;
+import javassist.NotFoundException;
+import javassist.ClassClassPath;
+import javassist.ClassPool;
 
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -146,11 +149,7 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
       details.put("constants", Arrays.toString(type.getEnumConstants()));
     }
     for (Field field : type.getFields()) {
-      boolean isCopied =
-          Modifier.isStatic(field.getModifiers())
-              && (field.getType().isPrimitive() || field.getType() == String.class);
-      details.put(
-          field.getName(), field.getAnnotatedType() + (isCopied ? " " + field.get(null) : ""));
+details.put(field.getName(), field.getAnnotatedType() + " " + constantOf(field));
     }
     for (Executable each :
         Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getConstructors())).toList()) {
@@ -169,11 +168,33 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
     return details;
   }
 
+  /**
+   * Returns the value that compilers copy into programs; null if there is none. It is read from the
+   * class file, because the initializer of a released class may need internal types that are gone.
+   */
+  private static Object constantOf(Field field) throws ReflectiveOperationException {
+    ClassPool pool = new ClassPool();
+    pool.appendClassPath(new ClassClassPath(field.getDeclaringClass()));
+    try {
+      return pool.get(field.getDeclaringClass().getName())
+          .getDeclaredField(field.getName())
+          .getConstantValue();
+    } catch (NotFoundException missing) {
+      throw new ReflectiveOperationException(missing);
+    }
+  }
+
   /** Loads the classes of an archive, also if this build has classes with the same names. */
   private static final class Archive extends URLClassLoader {
 
     Archive(Path file) throws IOException {
       super(new URL[] {file.toUri().toURL()}, Archive.class.getClassLoader());
+    }
+
+    @Override
+    public URL getResource(String name) {
+      URL own = findResource(name);
+      return own != null ? own : super.getResource(name);
     }
 
     @Override
