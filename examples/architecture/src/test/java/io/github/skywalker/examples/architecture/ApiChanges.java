@@ -1,7 +1,4 @@
 package io.github.skywalker.examples.architecture;
-import javassist.NotFoundException;
-import javassist.ClassClassPath;
-import javassist.ClassPool;
 
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -28,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javassist.ClassClassPath;
+import javassist.ClassPool;
+import javassist.NotFoundException;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -149,7 +149,7 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
       details.put("constants", Arrays.toString(type.getEnumConstants()));
     }
     for (Field field : type.getFields()) {
-details.put(field.getName(), field.getAnnotatedType() + " " + constantOf(field));
+      details.put(field.getName(), field.getAnnotatedType() + " " + constantOf(field));
     }
     for (Executable each :
         Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getConstructors())).toList()) {
