@@ -74,7 +74,7 @@ class AcceptorTableTest {
     check(Relation.LESS, "confirm", "Reject, promised as before");
     check(Relation.EQUAL, "confirm", "Confirmed, promised as before");
     check(Relation.GREATER, "confirm", "Canvass, promised as before");
-    check(Relation.OF_AN_EPOCH_NOT_EXECUTED, "confirm", "Learn, promised as before");
+    check(Relation.OF_AN_EPOCH_NOT_EXECUTED, "confirm", "Learn Canvass, promised as before");
   }
 
   @Test
