@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  */
 public final class HeartbeatState {
 
-  /** What the next heartbeat must tell. A state includes the progress. */
+  /** The kind of report in the next heartbeat. A state includes the progress. */
   public enum News {
     /** The replica may have learned or stored further values, or has got a read. */
     PROGRESS,

@@ -79,7 +79,7 @@ public final class Proposals {
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
 
-  /** What the last view has shown. Thread: group loop. */
+  /** The facts from the last view. Thread: group loop. */
   private boolean hasManyUnexecuted;
 
   /** Null until a client ends a session. */
