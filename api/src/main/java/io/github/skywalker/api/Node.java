@@ -203,7 +203,6 @@ public interface Node extends AutoCloseable {
 
   /**
    * Like {@link #query(int, byte[], ReadConsistency)}, but asks one of several machines of a group.
-   * Nodes of version 0.3.0 refuse such a query with {@link Status#CONFLICT}.
    *
    * @param machineId the {@link StateMachine#machineId} of a {@link QueryMachine}
    */

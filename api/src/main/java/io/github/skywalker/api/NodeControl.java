@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A call for another node can also end with {@link Status#UNAVAILABLE} if that node is not
  * connected, or runs an earlier version that lacks the call, and with {@link Status#TIMEOUT}. The
  * status is in the result if the call has one for a single group; otherwise the future fails with
- * {@link NodeException}. Version 0.2.0 has only {@link #moveMaster} and {@link #checkpoint}.
+ * {@link NodeException}.
  *
  * <p>Programs do not implement this interface; later versions add methods.
  */

@@ -224,7 +224,7 @@ public final class NodeOptions {
    *
    * <p>The master uses its own bound, not the bounds of the nodes that grant the lease. While nodes
    * have different bounds, for example during a change of this option, the clock drift must stay
-   * within the smallest of them. Version 0.1.0 had a default of 10,000.
+   * within the smallest of them.
    */
   public int maxClockDriftPpm() {
     return values.maxClockDriftPpm;

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  *     {@link NodeReport} from another node
  * @param feeds the change feeds and messages of the open groups
  * @param repairs the replicas that have replaced their state
- * @param background each kind of background work; empty in the report of a node of version 0.5.0
+ * @param background each kind of background work
  */
 public record NodeStatistics(
     Proposals proposals,
