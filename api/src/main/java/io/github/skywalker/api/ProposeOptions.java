@@ -23,7 +23,8 @@ import java.util.function.BooleanSupplier;
  *     at most 1 KiB, or null, is kept as an output; otherwise {@link ProposeResult#isOutputKnown}
  *     is false. Each group remembers the requests of the last 10 minutes, but at most the last
  *     100,000. An older request is not executed, and gets {@link Status#TIMEOUT}. Like {@link
- *     StateMachine#usesTime}, it needs a group with a time.
+ *     StateMachine#usesTime}, it needs a group with a time. If a later attempt has the fate {@link
+ *     Status.Fate#NEVER}, an earlier one may still have been executed.
  * @param requiredVersion the lowest {@link Execution#version} in which the proposal may be
  *     executed. Default: 0. Set it for a command that earlier versions of the machine do not know.
  *     While the group has a lower version, the proposal is refused with {@link Status#UNAVAILABLE},
