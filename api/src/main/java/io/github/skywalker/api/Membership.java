@@ -38,7 +38,7 @@ public record Membership(long version, SortedSet<Member> members) {
     Checks.atLeast("Membership.version", version, 0);
     Checks.that(
         members.size() <= MAX_MEMBERS,
-        "A membership can have at most " + MAX_MEMBERS + " members; got " + members.size());
+        () -> "A membership can have at most " + MAX_MEMBERS + " members; got " + members.size());
     SortedMap<Integer, Member> byId = new TreeMap<>();
     for (Member member : members) {
       Member other = byId.put(member.nodeId(), member);

@@ -99,14 +99,12 @@ final class NodeOptionsCheck {
   void checkGroup(Member node, GroupOptions group) {
     Checks.that(
         group.membership().isPresent() || !options.seeds().isEmpty() || !group.followed().isEmpty(),
-        "NodeOptions.group: group "
-            + group.id()
-            + " has no members. Set GroupOptions.membership on a founding member; otherwise set"
+        () -> "NodeOptions.group: group " + group.id() + " has no members. Set GroupOptions.membership on a founding member; otherwise set"
             + " GroupOptions.follow or NodeOptions.seeds, to learn the members from other nodes");
     Checks.that(
         group.followed().isEmpty()
             || group.membership().stream().noneMatch(all -> all.contains(node.nodeId())),
-        "GroupOptions.follow: node "
+        () -> "GroupOptions.follow: node "
             + node.nodeId()
             + " cannot follow group "
             + group.id()
@@ -128,13 +126,12 @@ final class NodeOptionsCheck {
                             + "; they must be equal"));
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES,
-        "NodeOptions.maxFrameBytes must be at least "
-            + LEAST_FRAME_BYTES
+        () -> "NodeOptions.maxFrameBytes must be at least " + LEAST_FRAME_BYTES
             + " for a node with groups; got "
             + options.maxFrameBytes());
     Checks.that(
         group.maxProposalBytes() <= options.maxPendingBytes(),
-        "NodeOptions.maxPendingBytes must be at least GroupOptions.maxProposalBytes, "
+        () -> "NodeOptions.maxPendingBytes must be at least GroupOptions.maxProposalBytes, "
             + group.maxProposalBytes()
             + " in group "
             + group.id()
@@ -143,7 +140,7 @@ final class NodeOptionsCheck {
     long largest = (long) Math.max(group.maxValueBytes(), group.maxProposalBytes()) + 4096;
     Checks.that(
         largest <= options.maxFrameBytes() && largest <= options.segmentBytes() / 2,
-        "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
+        () -> "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
             + " most NodeOptions.maxFrameBytes, "
             + options.maxFrameBytes()
             + ", and at most half of NodeOptions.segmentBytes, "

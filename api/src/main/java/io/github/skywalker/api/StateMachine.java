@@ -211,11 +211,7 @@ public interface StateMachine {
    * calls on to another machine should pass this call on, too.
    */
   default boolean storesOwnState() {
-    try {
-      return getClass().getMethod("executedUpTo").getDeclaringClass() != StateMachine.class;
-    } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
-      return true;
-    }
+    return OverridesExecutedUpTo.BY_CLASS.get(getClass());
   }
 
   /**

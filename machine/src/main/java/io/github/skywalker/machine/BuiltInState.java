@@ -145,12 +145,10 @@ public final class BuiltInState {
    * other addresses for them.
    */
   public static boolean haveSameNodes(Membership one, Membership other) {
-    return nodeIds(one).equals(nodeIds(other));
+    return one.members().equals(other.members()); // The sets compare only the ids.
   }
 
-  private static List<Integer> nodeIds(Membership membership) {
-    return membership.members().stream().map(Member::nodeId).toList();
-  }
+  
 
   /** Returns the founding membership of the group. */
   public Membership founding() {

@@ -405,7 +405,7 @@ public final class ManagedRegistry implements HostedGroups {
     // A damaged log may have lost the state record of a copy that has voted since, so the copy
     // must not be repeated. Once the source is deleted, the group has other members to learn from.
     LogRecord source = log.state(from);
-    if (source != null && !LogRecordCodec.readState(source).dropped()) {
+    if (source != null && !LogRecordCodec.isDropped(source)) {
       throw new IOException(
           "the log is damaged, so this node cannot copy group "
               + from

@@ -1,4 +1,5 @@
 package io.github.skywalker.paxos.runtime;
+import java.util.SplittableRandom;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.space.MachineShare;
@@ -31,6 +32,9 @@ public final class SystemWorld implements World {
   private static final int DATA_ID_BYTES = 16;
 
   private final SecureRandom random = new SecureRandom();
+
+/** Each replica needs seeds, and {@link #random} is slow. */
+private final SplittableRandom seeds = new SplittableRandom(random.nextLong());
   private final Disk disk = new FileDisk();
 
   /**
@@ -107,6 +111,8 @@ public final class SystemWorld implements World {
 
   @Override
   public long seed() {
-    return random.nextLong();
+    synchronized (seeds) {
+ return seeds.nextLong();
+}
   }
 }
