@@ -36,9 +36,10 @@ public record Membership(long version, SortedSet<Member> members) {
    */
   public Membership {
     Checks.atLeast("Membership.version", version, 0);
+    int count = members.size();
     Checks.that(
-        members.size() <= MAX_MEMBERS,
-        () -> "A membership can have at most " + MAX_MEMBERS + " members; got " + members.size());
+        count <= MAX_MEMBERS,
+        () -> "A membership can have at most " + MAX_MEMBERS + " members; got " + count);
     SortedMap<Integer, Member> byId = new TreeMap<>();
     for (Member member : members) {
       Member other = byId.put(member.nodeId(), member);

@@ -99,16 +99,21 @@ final class NodeOptionsCheck {
   void checkGroup(Member node, GroupOptions group) {
     Checks.that(
         group.membership().isPresent() || !options.seeds().isEmpty() || !group.followed().isEmpty(),
-        () -> "NodeOptions.group: group " + group.id() + " has no members. Set GroupOptions.membership on a founding member; otherwise set"
-            + " GroupOptions.follow or NodeOptions.seeds, to learn the members from other nodes");
+        () ->
+            "NodeOptions.group: group "
+                + group.id()
+                + " has no members. Set GroupOptions.membership on a founding member; otherwise set"
+                + " GroupOptions.follow or NodeOptions.seeds, to learn the members from other"
+                + " nodes");
     Checks.that(
         group.followed().isEmpty()
             || group.membership().stream().noneMatch(all -> all.contains(node.nodeId())),
-        () -> "GroupOptions.follow: node "
-            + node.nodeId()
-            + " cannot follow group "
-            + group.id()
-            + ", because it is a founding member");
+        () ->
+            "GroupOptions.follow: node "
+                + node.nodeId()
+                + " cannot follow group "
+                + group.id()
+                + ", because it is a founding member");
     group
         .membership()
         .flatMap(founding -> founding.find(node.nodeId()))
@@ -126,28 +131,32 @@ final class NodeOptionsCheck {
                             + "; they must be equal"));
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES,
-        () -> "NodeOptions.maxFrameBytes must be at least " + LEAST_FRAME_BYTES
-            + " for a node with groups; got "
-            + options.maxFrameBytes());
+        () ->
+            "NodeOptions.maxFrameBytes must be at least "
+                + LEAST_FRAME_BYTES
+                + " for a node with groups; got "
+                + options.maxFrameBytes());
     Checks.that(
         group.maxProposalBytes() <= options.maxPendingBytes(),
-        () -> "NodeOptions.maxPendingBytes must be at least GroupOptions.maxProposalBytes, "
-            + group.maxProposalBytes()
-            + " in group "
-            + group.id()
-            + "; got "
-            + options.maxPendingBytes());
+        () ->
+            "NodeOptions.maxPendingBytes must be at least GroupOptions.maxProposalBytes, "
+                + group.maxProposalBytes()
+                + " in group "
+                + group.id()
+                + "; got "
+                + options.maxPendingBytes());
     long largest = (long) Math.max(group.maxValueBytes(), group.maxProposalBytes()) + 4096;
     Checks.that(
         largest <= options.maxFrameBytes() && largest <= options.segmentBytes() / 2,
-        () -> "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
-            + " most NodeOptions.maxFrameBytes, "
-            + options.maxFrameBytes()
-            + ", and at most half of NodeOptions.segmentBytes, "
-            + options.segmentBytes()
-            + "; it is "
-            + largest
-            + " for group "
-            + group.id());
+        () ->
+            "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
+                + " most NodeOptions.maxFrameBytes, "
+                + options.maxFrameBytes()
+                + ", and at most half of NodeOptions.segmentBytes, "
+                + options.segmentBytes()
+                + "; it is "
+                + largest
+                + " for group "
+                + group.id());
   }
 }

@@ -148,8 +148,6 @@ public final class BuiltInState {
     return one.members().equals(other.members()); // The sets compare only the ids.
   }
 
-  
-
   /** Returns the founding membership of the group. */
   public Membership founding() {
     return founding;

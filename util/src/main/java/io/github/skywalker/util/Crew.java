@@ -18,15 +18,10 @@ import org.slf4j.LoggerFactory;
  * Several loops that share their threads. There are as many threads as loops. Any thread can run
  * any loop, but only one thread at a time runs a given loop.
  *
- * <p>This saves wake-ups. If the last action of a task is {@link TaskLoop#follow} on a loop that
- * comes later in the list that {@link #start} returns, the same thread continues with that loop. A
- * task that blocks delays only its own loop and the tasks that it has added with {@code follow},
- * because there is a thread for each of the other loops. A loop whose tasks are short also offers
- * itself to an {@link InlineRunner}.
- *
- * <p>With 64 groups, this gives 1.45 times the throughput of one thread for each loop, with 64
- * proposals in flight, and 1.26 times with 1,024 (three nodes in one JVM, two idle cores, medians
- * of three rounds). A proposal takes 0.71 and 0.80 of the processor time.
+ * <p>This saves wake-ups, because a thread that has finished one loop continues with another. A
+ * task that blocks delays only its own loop, because there is a thread for each of the other loops,
+ * and a new thread can {@linkplain TaskLoop#replaceThread take the loop over}. A loop whose tasks
+ * are short also offers itself to an {@link InlineRunner}.
  */
 public final class Crew {
 
@@ -103,16 +98,6 @@ public final class Crew {
     }
 
     @Override
-    public void execute(Runnable task) {
-      add(task, false);
-    }
-
-    @Override
-    public void follow(Runnable task) {
-      add(task, true);
-    }
-
-    @Override
     public void gather(Runnable task) {
       if (!closing || inLoop()) {
         tasks.add(task);
@@ -126,35 +111,18 @@ public final class Crew {
       } // Otherwise, the thread that holds the loop checks for tasks after releasing the loop.
     }
 
+    @Override
     @NotInlined
-    private void add(Runnable task, boolean follows) {
+    public void execute(Runnable task) {
       if (closing && !inLoop()) {
         return;
       }
-      boolean alone = tasks.isEmpty();
+
       tasks.add(task);
-      if (holder.get() == null
-          && !(follows && alone && leaveToCallingThread())
-          && !leaveToInlineRunner()) {
+      if (holder.get() == null && !leaveToInlineRunner()) {
+
         wakeOne();
       } // Otherwise, the thread that holds the loop checks for tasks after releasing the loop.
-    }
-
-    /**
-     * Makes the calling thread run this loop after its present task. Returns false if the thread is
-     * not running an earlier loop of this crew.
-     */
-    private boolean leaveToCallingThread() {
-      if (!(Thread.currentThread() instanceof Worker)) {
-        return false;
-      }
-      Worker caller = (Worker) Thread.currentThread();
-      SharedLoop held = caller.held;
-      if (held == null || !held.inLoop() || held.crew() != crew() || held.place >= place) {
-        return false;
-      }
-      caller.mustCheckLoops = true;
-      return true;
     }
 
     private boolean leaveToInlineRunner() {
@@ -189,10 +157,6 @@ public final class Crew {
       if (isWaiting() || closing) { // The threads end when they find that all loops have ended.
         wakeOne();
       }
-    }
-
-    private Crew crew() {
-      return Crew.this;
     }
 
     @Override
@@ -290,10 +254,6 @@ public final class Crew {
   private final class Worker extends Thread {
     private final AtomicBoolean idle = new AtomicBoolean();
 
-    // Used only by this thread.
-    private @Nullable SharedLoop held;
-    private boolean mustCheckLoops; // Set when this thread must run a later loop next.
-
     Worker(String name) {
       super(name);
       setDaemon(true);
@@ -316,13 +276,13 @@ public final class Crew {
         if (loop == null) {
           parkIfIdle();
         } else {
-          held = loop;
+
           long start = System.nanoTime();
           if (!runAll(loop)) {
             return;
           }
           loop.busyTime.add(System.nanoTime() - start);
-          held = null;
+
           loop.release(this);
           next = loop.place + 1;
         }
@@ -361,11 +321,6 @@ public final class Crew {
           return false;
         }
         task = loop.tasks.poll();
-        if (mustCheckLoops && task != null) {
-          // This thread runs the remaining tasks first, so another one must run the later loop.
-          wakeOne();
-        }
-        mustCheckLoops = false;
       }
       return true;
     }

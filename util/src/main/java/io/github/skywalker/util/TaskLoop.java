@@ -23,15 +23,6 @@ public interface TaskLoop extends SerialExecutor, AutoCloseable {
   }
 
   /**
-   * Like {@link #execute}, for a call that is the last action of a task of another loop. The start
-   * of the new task may be delayed until the calling task has ended. Both tasks may run on the same
-   * thread.
-   */
-  default void follow(Runnable task) {
-    execute(task);
-  }
-
-  /**
    * Like {@link #execute}, but does not wake the thread of the loop. The caller must call {@link
    * #wake} after it has added all its tasks. Waking a thread takes longer than most tasks.
    */

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +96,7 @@ class CrewTest {
 
   /** Each task adds the next one to another loop. */
   @Test
-  void allTasksThatFollowOthersAreRun() {
+  void allTasksThatOtherTasksAddAreRun() {
     int chains = 8;
     int length = 30_000;
     CountDownLatch done = new CountDownLatch(chains);
@@ -110,7 +109,7 @@ class CrewTest {
   private void step(int at, int left, CountDownLatch done) {
     loops
         .get(at % LOOPS)
-        .follow(
+        .execute(
             () -> {
               if (left == 0) {
                 done.countDown();
@@ -145,35 +144,6 @@ class CrewTest {
     loop.wake();
   }
 
-  /** The next task of the first loop is added just when the previous one ends. */
-  @Test
-  void aFollowingTaskIsRunEvenIfTheFirstLoopGetsAnotherTask() {
-    long[] read = new long[1];
-    for (int i = 0; i < 30_000; i++) {
-      CountDownLatch followed = new CountDownLatch(1);
-      CountDownLatch done = new CountDownLatch(1);
-      AtomicBoolean go = new AtomicBoolean();
-      first.execute(
-          () -> {
-            last.follow(followed::countDown);
-            while (!go.get()) {
-              Thread.onSpinWait();
-            }
-          });
-      go.set(true);
-      for (int reads = i % 512; reads > 0; reads--) {
-        read[0] += followed.getCount();
-      }
-      first.execute(
-          () -> {
-            await(followed);
-            done.countDown();
-          });
-      await(done);
-    }
-    assertTrue(read[0] > 0);
-  }
-
   @Test
   void aTaskOfAnotherLoopDoesNotWaitForTheTaskThatAddsIt() {
     for (int i = 0; i < 100; i++) {
@@ -205,38 +175,6 @@ class CrewTest {
     await(others);
   }
 
-  @Test
-  void theSameThreadRunsATaskThatFollowsOnALaterLoop() {
-    int rounds = 100;
-    int same = 0;
-    for (int i = 0; i < rounds; i++) {
-      awaitAllAtRest();
-      Thread[] ran = new Thread[2];
-      CountDownLatch done = new CountDownLatch(1);
-      first.execute(
-          () -> {
-            ran[0] = Thread.currentThread();
-            last.follow(
-                () -> {
-                  ran[1] = Thread.currentThread();
-                  done.countDown();
-                });
-            LockSupport.parkNanos(TIME_FOR_ANOTHER_TO_WAKE);
-          });
-      await(done);
-      same += ran[0] == ran[1] ? 1 : 0;
-    }
-    assertTrue(same > rounds * 9 / 10, same + " of " + rounds);
-  }
-
-  private static void awaitAllAtRest() {
-    long end = System.nanoTime() + SECONDS.toNanos(30);
-    while (ofCrew().anyMatch(thread -> thread.getState() != Thread.State.WAITING)) {
-      assertTrue(System.nanoTime() < end, "not in time");
-      Thread.onSpinWait();
-    }
-  }
-
   /**
    * Adds each task when the only thread is about to park after the previous one. On a busy machine,
    * the time limit allows fewer tasks.
@@ -257,59 +195,6 @@ class CrewTest {
       }
     }
     alone.close();
-  }
-
-  @Test
-  void aTaskThatFollowsDoesNotWaitForTheNextTaskOfTheFirstLoop() {
-    for (int i = 0; i < 100; i++) {
-      CountDownLatch begun = new CountDownLatch(1);
-      CountDownLatch handedOver = new CountDownLatch(1);
-      CountDownLatch done = new CountDownLatch(1);
-      first.execute(
-          () -> {
-            await(begun);
-            last.follow(handedOver::countDown);
-          });
-      first.execute(
-          () -> {
-            await(handedOver);
-            done.countDown();
-          });
-      begun.countDown();
-      await(done);
-    }
-  }
-
-  @Test
-  void aTaskThatFollowsOnAnEarlierLoopStartsImmediately() {
-    for (int i = 0; i < 100; i++) {
-      CountDownLatch done = new CountDownLatch(1);
-      last.execute(
-          () -> {
-            CountDownLatch handedOver = new CountDownLatch(1);
-            first.follow(handedOver::countDown);
-            await(handedOver);
-            done.countDown();
-          });
-      await(done);
-    }
-  }
-
-  @Test
-  void aSecondTaskThatFollowsStartsTheLoopImmediately() {
-    for (int i = 0; i < 100; i++) {
-      awaitAllAtRest(); // Otherwise, a running thread could take the first task too early.
-      CountDownLatch done = new CountDownLatch(1);
-      first.execute(
-          () -> {
-            CountDownLatch handedOver = new CountDownLatch(2);
-            last.follow(handedOver::countDown);
-            last.follow(handedOver::countDown);
-            await(handedOver);
-            done.countDown();
-          });
-      await(done);
-    }
   }
 
   @Test

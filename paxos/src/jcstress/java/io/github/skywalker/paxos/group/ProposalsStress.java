@@ -21,7 +21,6 @@ import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
-import io.github.skywalker.util.TaskLoop;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.openjdk.jcstress.annotations.Actor;
@@ -101,25 +100,8 @@ public class ProposalsStress {
               () -> 0,
               Runnable::run,
               new ResultCounter(NodeObserver.NONE),
-              new ProposalWakeup(loop(), System::nanoTime, () -> {}),
+              wakes::incrementAndGet,
               Labels.NONE);
-    }
-
-    private TaskLoop loop() {
-      return new TaskLoop() {
-        @Override
-        public void execute(Runnable task) {
-          wakes.incrementAndGet();
-        }
-
-        @Override
-        public boolean inLoop() {
-          return false;
-        }
-
-        @Override
-        public void close() {}
-      };
     }
 
     void propose() {

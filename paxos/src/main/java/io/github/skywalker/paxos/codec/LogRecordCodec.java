@@ -193,15 +193,15 @@ public final class LogRecordCodec {
   }
 
   /** Returns {@link State#dropped} of a state record, without decoding its members. */
-public static boolean isDropped(LogRecord state) throws IOException {
-try {
-return checked(state).get() != 0;
-} catch (BufferUnderflowException malformed) {
-throw unreadable(state, malformed);
-}
-}
+  public static boolean isDropped(LogRecord state) throws IOException {
+    try {
+      return checked(state).get() != 0;
+    } catch (BufferUnderflowException malformed) {
+      throw unreadable(state, malformed);
+    }
+  }
 
-/** Decodes a value record. */
+  /** Decodes a value record. */
   public static Held readHeld(LogRecord record) throws IOException {
     ByteBuffer head = checked(record);
     try {

@@ -65,10 +65,8 @@ final class ApplicationWatch {
    * @return whether machines or callbacks still have work, or a delay of theirs is not over
    */
   boolean watch() {
-    boolean isDelayed = look();
-    boolean calls = proposals.watch();
-    return isDelayed
-        || calls
+    return look()
+        || proposals.hasCallbacks()
         || (!parts.life().view().isStopped() && applier.appliedUpTo() < parts.view().chosenUpTo());
   }
 

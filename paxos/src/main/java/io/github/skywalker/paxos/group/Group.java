@@ -207,13 +207,14 @@ public final class Group {
             newMachines,
             versions,
             clock.nanos());
+    Runnable take = () -> groupLoop().takeProposals();
     return new Proposals(
         context.options(),
         check,
         clock,
         context.callbacks(),
         services.results(),
-        new ProposalWakeup(context.loop(), clock, () -> groupLoop().takeProposals()),
+        () -> context.loop().execute(take),
         context.labels());
   }
 

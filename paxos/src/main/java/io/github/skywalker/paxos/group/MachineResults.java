@@ -204,8 +204,8 @@ final class MachineResults implements ApplyListener {
   /** Passes the results of one value to the callbacks, in one task. */
   private void passOnAnswers() {
     if (!answers.isEmpty()) {
-      // With a backlog, the present task applies more values after this call.
-      proposals.answerAll(answers, !applier.get().hasBacklog());
+
+      proposals.answerAll(answers);
       expected = answers.size();
       answers = List.of();
     }

@@ -30,11 +30,11 @@ import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RoomWaiters;
-import io.github.skywalker.util.TaskLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
 public final class Proposals {
 
   private static final Logger log = LoggerFactory.getLogger(Proposals.class);
+
+  private static final AtomicIntegerFieldUpdater<Proposals> IS_WOKEN =
+      AtomicIntegerFieldUpdater.newUpdater(Proposals.class, "isWoken");
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
@@ -76,8 +79,11 @@ public final class Proposals {
   private final Callbacks callbacks;
   private final ResultCounter results;
   private final ProposalQueue queue = new ProposalQueue();
-  private final ProposalWakeup wakeup;
+  private final Runnable wakeLoop;
   private final ProposalCheck check;
+
+  /** 1 if the loop is woken, and will take all proposals that wait; else 0. */
+  private volatile int isWoken;
 
   /** The facts from the last view. Thread: group loop. */
   private boolean hasManyUnexecuted;
@@ -98,7 +104,7 @@ public final class Proposals {
    * Creates the queue of one group.
    *
    * @param callbacks runs the callbacks in order
-   * @param wakeup wakes the group loop, which then calls {@link #drain}
+   * @param wakeLoop wakes the group loop, which then calls {@link #drain}
    */
   Proposals(
       GroupOptions options,
@@ -106,7 +112,7 @@ public final class Proposals {
       Clock clock,
       Executor callbacks,
       ResultCounter results,
-      ProposalWakeup wakeup,
+      Runnable wakeLoop,
       Labels labels) {
     this.options = options;
     this.labels = labels;
@@ -115,7 +121,7 @@ public final class Proposals {
     this.executor = callbacks;
     this.callbacks = new Callbacks(callbacks, clock);
     this.results = results;
-    this.wakeup = wakeup;
+    this.wakeLoop = wakeLoop;
   }
 
   /** See {@link io.github.skywalker.api.Node#hasRoom}. */
@@ -250,7 +256,7 @@ public final class Proposals {
     long[] due = endedSessions().add(session);
     if (due.length > 0) {
       addEnds(due, queue::add);
-      queued(clock.nanos());
+      queued();
     }
   }
 
@@ -380,7 +386,7 @@ public final class Proposals {
       ProposeCallback callback,
       long now) {
     queue.add(proposal(machine, value, acceptedBytes, how, callback, now));
-    queued(now);
+    queued();
   }
 
   private Event.Proposal proposal(
@@ -402,11 +408,11 @@ public final class Proposals {
         ProposalCondition.of(how));
   }
 
-  private void queued(long now) {
+  private void queued() {
     if (ended) {
       end();
-    } else {
-      wakeup.proposed(now);
+    } else if (isWoken == 0 && IS_WOKEN.getAndSet(this, 1) == 0) {
+      wakeLoop.run();
     }
   }
 
@@ -418,7 +424,7 @@ public final class Proposals {
   /** Takes all proposals from the queue. Thread: group loop. */
   @NotInlined
   List<Event.Proposal> drain() {
-    wakeup.taking();
+    isWoken = 0;
     List<Event.Proposal> proposals = queue.takeAll();
     if (!proposals.isEmpty() && endedSessions != null) {
       addEnds(endedSessions.take(), proposals::add);
@@ -446,26 +452,15 @@ public final class Proposals {
 
   /** Calls the callback of an accepted proposal, after the callbacks of all earlier answers. */
   void answer(Caller caller, ProposeResult result) {
-    answerAll(List.of(new Answer(caller, result)), false);
+    answerAll(List.of(new Answer(caller, result)));
   }
 
-  /**
-   * As {@link #answer}, for many proposals in one task.
-   *
-   * @param last whether this call is the last action of a task, so that the same thread may
-   *     continue with the callbacks
-   */
+  /** As {@link #answer}, for many proposals in one task. */
   @NotInlined
-  void answerAll(List<Answer> all, boolean last) {
+  void answerAll(List<Answer> all) {
     List<Answer> answers = hasSessions ? answerSessions(all) : all;
-    if (answers.isEmpty()) {
-      return;
-    }
-    Runnable task = () -> callAll(answers);
-    if (last && executor instanceof TaskLoop loop) {
-      loop.follow(task);
-    } else {
-      executor.execute(task);
+    if (!answers.isEmpty()) {
+      executor.execute(() -> callAll(answers));
     }
   }
 
@@ -509,7 +504,6 @@ public final class Proposals {
     count(answers);
     Interrupts interrupts = new Interrupts();
     callbacks.callNow(answers.size(), index -> callAt(answers, index, interrupts));
-    wakeup.wakeIfOwed();
     offerRoom();
     interrupts.restore();
   }
@@ -526,7 +520,7 @@ public final class Proposals {
 
   private void callAt(List<Answer> answers, int index, Interrupts interrupts) {
     Caller waiting = answers.get(index).caller();
-    wakeup.beforeCallback(index + 1 < answers.size());
+
     check.release(1, waiting.bytes()); // Before the callback, which may propose again.
     ProposeResult result = answers.get(index).result();
     if (result.output() instanceof HeldBytes) {
@@ -559,13 +553,8 @@ public final class Proposals {
     interrupts.clear();
   }
 
-  /**
-   * Wakes the group loop for proposals of a callback that does not return.
-   *
-   * @return whether any callbacks are running, or will be called
-   */
-  boolean watch() {
-    wakeup.wakeIfOwed();
+  /** Whether any callbacks are running, or will be called. */
+  boolean hasCallbacks() {
     return check.pending() > 0 || callbacks.isRunning();
   }
 

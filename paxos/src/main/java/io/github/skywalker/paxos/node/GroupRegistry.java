@@ -269,7 +269,7 @@ public final class GroupRegistry {
   /** Runs a task when other nodes have had the chance to exclude this one. Rules S4, S5. */
   private void whenChecked(List<Group> opened, List<GroupOptions> theirs, Runnable then) {
     Runnable check =
-() -> peers.startCheck.whenAnswered(peersOf(opened), electionNanos(theirs), then);
+        () -> peers.startCheck.whenAnswered(peersOf(opened), electionNanos(theirs), then);
     if (resources.storage().boot() == 1
         && opened.stream().anyMatch(group -> group.readOnly().isSoleMember())) {
       long calls = CALL_PERIODS * options.reconnectPeriod().toNanos();

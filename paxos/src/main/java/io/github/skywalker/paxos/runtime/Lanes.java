@@ -85,12 +85,7 @@ public final class Lanes {
   }
 
   Lane newLane() {
-    return newLane(home.loop);
-  }
-
-  /** Creates a lane that passes its turns to the home loop through an executor. */
-  Lane newLane(Executor toHome) {
-    return new Lane(toHome);
+    return new Lane();
   }
 
   /**
@@ -98,7 +93,6 @@ public final class Lanes {
    * store its next task, which would be work for the garbage collector.
    */
   public final class Lane implements Executor {
-    private final Executor toHome;
 
     /** Whether a task runs, or waits for its turn. Guarded by this lane. */
     private boolean isBusy;
@@ -108,9 +102,7 @@ public final class Lanes {
 
     private volatile CompletableFuture<?> overtaken = DONE;
 
-    private Lane(Executor toHome) {
-      this.toHome = toHome;
-    }
+    private Lane() {}
 
     @Override
     @NotInlined
@@ -119,7 +111,7 @@ public final class Lanes {
         active.incrementAndGet();
         enqueue(new Call(this, task));
         Worker worker = current;
-        (worker == home ? toHome : worker.loop).execute(worker);
+        worker.loop.execute(worker);
       }
     }
 

@@ -79,9 +79,6 @@ public final class Loops implements AutoCloseable {
   private final List<? extends TaskLoop> crew;
   private final List<Lanes> apply = new ArrayList<>();
 
-  /** For each group loop, one executor for each apply loop. */
-  private final List<List<BatchingExecutor>> machines = new ArrayList<>();
-
   private final List<RunLoop> background = new ArrayList<>();
   private final BackgroundWork work;
   private final PacedQueue backupPieces;
@@ -154,9 +151,7 @@ public final class Loops implements AutoCloseable {
     for (int i = 0; i < homes.size(); i++) {
       apply.add(new Lanes(name + "-machines", homes.get(i), MACHINE_LIMITS, node));
     }
-    for (RunLoop from : groups) {
-      machines.add(homes.stream().map(to -> new BatchingExecutor(from, to)).toList());
-    }
+
     this.callbackLoop = crew.get(options.applyLoops());
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
   }
@@ -222,8 +217,7 @@ public final class Loops implements AutoCloseable {
     if (managed != null && group == Catalog.GROUP) {
       return managed.catalog.newLane();
     }
-    int loop = Math.floorMod(group, apply.size());
-    return apply.get(loop).newLane(machines.get(indexOfGroup(group)).get(loop));
+    return apply.get(Math.floorMod(group, apply.size())).newLane();
   }
 
   /**

@@ -1,5 +1,4 @@
 package io.github.skywalker.paxos.runtime;
-import java.util.SplittableRandom;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.space.MachineShare;
@@ -24,6 +23,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The clock, threads, file system and network of this computer. */
@@ -33,8 +33,9 @@ public final class SystemWorld implements World {
 
   private final SecureRandom random = new SecureRandom();
 
-/** Each replica needs seeds, and {@link #random} is slow. */
-private final SplittableRandom seeds = new SplittableRandom(random.nextLong());
+  /** Each replica needs seeds, and {@link #random} is slow. */
+  private final SplittableRandom seeds = new SplittableRandom(random.nextLong());
+
   private final Disk disk = new FileDisk();
 
   /**
@@ -112,7 +113,7 @@ private final SplittableRandom seeds = new SplittableRandom(random.nextLong());
   @Override
   public long seed() {
     synchronized (seeds) {
- return seeds.nextLong();
-}
+      return seeds.nextLong();
+    }
   }
 }

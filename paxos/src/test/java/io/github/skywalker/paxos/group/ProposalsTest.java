@@ -15,7 +15,6 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
-import io.github.skywalker.paxos.StillLoop;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Event;
@@ -101,7 +100,7 @@ final class ProposalsTest {
             now::get,
             callbacks::add,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(new StillLoop(), now::get, () -> {}),
+            () -> {},
             Labels.NONE);
     List<ProposeResult> answers = new ArrayList<>();
     ProposeResult done = new ProposeResult(Status.OK, 1, null, Optional.empty(), "");
@@ -119,6 +118,28 @@ final class ProposalsTest {
     assertTrue(last.detail().endsWith(" and more than 16 proposals are waiting"), last.detail());
   }
 
+  @Test
+  void onlyTheFirstProposalWakesTheLoopUntilItHasRun() {
+    GroupOptions options =
+        GroupOptions.builder(0).membership(ALONE).machine(new TestCluster.Recorder()).build();
+    AtomicInteger wakeUps = new AtomicInteger();
+    Proposals proposals =
+        new Proposals(
+            options,
+            check(options),
+            () -> 0,
+            Runnable::run,
+            new ResultCounter(NodeObserver.NONE),
+            wakeUps::incrementAndGet,
+            Labels.NONE);
+    for (int round = 1; round <= 2; round++) {
+      proposals.propose(new byte[1], ProposeOptions.DEFAULT, result -> {});
+      proposals.propose(new byte[1], ProposeOptions.DEFAULT, result -> {});
+      assertEquals(round, wakeUps.get());
+      assertEquals(2, proposals.drain().size());
+    }
+  }
+
   /** A thread may propose while its node is being closed. */
   @Test
   void aProposalAfterTheEndOfTheLoopIsAnsweredOnce() {
@@ -131,7 +152,7 @@ final class ProposalsTest {
             System::nanoTime,
             Runnable::run,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}),
+            () -> {},
             Labels.NONE);
     List<Status> answers = new ArrayList<>();
     Runnable propose =
@@ -140,9 +161,9 @@ final class ProposalsTest {
                 new byte[1], ProposeOptions.DEFAULT, result -> answers.add(result.status()));
     propose.run();
     assertEquals(List.of(), answers);
-    assertTrue(proposals.watch(), "a callback is still to be called");
+    assertTrue(proposals.hasCallbacks(), "a callback is still to be called");
     proposals.end();
-    assertFalse(proposals.watch());
+    assertFalse(proposals.hasCallbacks());
     assertEquals(List.of(Status.UNAVAILABLE), answers);
     propose.run();
     assertEquals(List.of(Status.UNAVAILABLE, Status.UNAVAILABLE), answers);
@@ -164,7 +185,7 @@ final class ProposalsTest {
               System::nanoTime,
               tasks::add,
               new ResultCounter(NodeObserver.NONE),
-              new ProposalWakeup(new StillLoop(), System::nanoTime, () -> {}),
+              () -> {},
               Labels.NONE);
     }
 
@@ -176,7 +197,7 @@ final class ProposalsTest {
     void answer(Object output, Caller... callers) {
       ProposeResult result = new ProposeResult(Status.OK, 1, output, Optional.empty(), "");
       proposals.answerAll(
-          Stream.of(callers).map(caller -> new Proposals.Answer(caller, result)).toList(), false);
+          Stream.of(callers).map(caller -> new Proposals.Answer(caller, result)).toList());
     }
 
     void runNextTask() {
@@ -199,7 +220,7 @@ final class ProposalsTest {
           System.gc();
           return kept.get() == null;
         });
-    assertFalse(deferred.proposals.watch());
+    assertFalse(deferred.proposals.hasCallbacks());
   }
 
   @Test
@@ -229,7 +250,7 @@ final class ProposalsTest {
     released.countDown();
     stuck.join();
     assertEquals(List.of("behind", "later"), called);
-    assertFalse(deferred.proposals.watch());
+    assertFalse(deferred.proposals.hasCallbacks());
   }
 
   @Test
@@ -265,7 +286,7 @@ final class ProposalsTest {
             System::nanoTime,
             loop,
             new ResultCounter(NodeObserver.NONE),
-            new ProposalWakeup(loop, System::nanoTime, drain),
+            () -> loop.execute(drain),
             Labels.NONE);
 
     AtomicInteger refused = new AtomicInteger();
