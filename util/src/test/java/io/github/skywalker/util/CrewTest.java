@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 class CrewTest {
 
   private static final int LOOPS = 3;
-  private static final long TIME_FOR_ANOTHER_TO_WAKE = 2_000_000;
 
   private final List<TaskLoop> loops = Crew.start("crew-test", LOOPS);
   private final TaskLoop first = loops.get(0);
