@@ -1,27 +1,38 @@
 package io.github.skywalker.machine;
 
+import static io.github.skywalker.util.PrintableCopy.printable;
+
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.storage.checkpoint.CheckedFile;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Applies chosen values to the user's state machines of one group, in the order of the instances,
- * and reports the results. It keeps the order of values, checkpoints and tasks in an {@link
- * ApplyQueue}, and passes them to the {@link MachineRunner}.
+ * Applies chosen values and checkpoints to the user's state machines of one group, and reports the
+ * results. It stops at the first failure, and then reports values as lost.
  *
- * <p>The group loop adds the values, and the apply loop calls the machines. So a slow machine does
- * not block the group. If the machines are too far behind, later values are not kept in memory, but
- * read from the log when the machines reach them; see {@link #limit}.
+ * <p>The group loop adds the values to the {@link #queue}, and the apply loop calls the machines.
+ * So a slow machine does not block the group.
+ *
+ * <p>Thread: apply loop, unless a method says otherwise.
  */
 public final class Applier {
+
+  private static final Logger logger = LoggerFactory.getLogger(Applier.class);
 
   /** Reads values that are no longer in memory from the log. Thread: apply loop. */
   public interface ValueReader {
@@ -30,39 +41,45 @@ public final class Applier {
     Value read(long instance) throws IOException;
   }
 
-  /** Machines that have not been called yet. */
-  public static final class MachineSet {
-    private final CommandPipeline pipeline;
+  /**
+   * A task that waits for an instance.
+   *
+   * @param otherwise runs instead if the instance will not be applied
+   */
+  private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
 
-    private MachineSet(CommandPipeline pipeline) {
-      this.pipeline = pipeline;
-    }
+  private static final @Nullable Object[] NO_OUTPUTS = {};
 
-    /** Returns the last instance that every machine has executed. */
-    public long leastExecuted() {
-      return pipeline.machines().leastExecuted();
-    }
-
-    /**
-     * Returns whether all machines have stored the state of an instance, also one that must load a
-     * checkpoint for its feed.
-     */
-    public boolean hasStored(long instance) {
-      return pipeline.machines().hasStored(instance);
-    }
-
-    /** Whether no machine has executed anything. */
-    public boolean isEmpty() {
-      return pipeline.machines().heldUpTo() == 0;
-    }
-  }
-
+  private final int group;
   private final Executor loop;
-  private final MachineRunner runner;
-  private final Captures captures;
   private final ApplyQueue queue;
-  private final ValueReader log;
-  private volatile long addedUpTo;
+  private final Captures captures;
+  private final SpillStore outputStore;
+  private final ApplyListener listener;
+
+  private volatile CommandPipeline pipeline;
+  private volatile long appliedUpTo;
+  private volatile Skips skips = Skips.NONE;
+
+  /** The time that was last passed to {@link ApplyListener#wakeUpAt}. */
+  private long toldWakeUp = Long.MAX_VALUE;
+
+  /** Set when a machine has failed or the applier is closed. No machine is called from then on. */
+  private volatile boolean stopped;
+
+  private volatile boolean closed;
+
+  /** Whether the state will be deleted, so that a failure of the running call does not count. */
+  private volatile boolean isDiscarding;
+
+  /** Whether the machines may be loading a checkpoint. */
+  private volatile boolean loading;
+
+  /** The callers that wait for the value that is being applied; null if there is none. */
+  private volatile @Nullable Callers applying;
+
+  /** The tasks that wait for an instance, the lowest one first; null if there is none. */
+  private @Nullable PriorityQueue<AwaitedInstance> awaited;
 
   /**
    * Creates an applier. Asks each machine for the last instance that it has executed.
@@ -81,17 +98,18 @@ public final class Applier {
       Clock clock,
       ValueReader log,
       ApplyListener listener) {
-    this.log = log;
+    this.group = group;
     this.loop = loop;
-    this.queue = new ApplyQueue(loop, new Steps(), budget);
-    this.runner =
-        new MachineRunner(
-            group,
-            loop,
-            stopped -> new CommandPipeline(group, machines, results, feed, clock, stopped),
-            outputs,
-            listener);
-    this.captures = new Captures(runner, queue, loop);
+    this.outputStore = outputs;
+    this.listener = listener;
+    this.pipeline = new CommandPipeline(group, machines, results, feed, clock, this::isStopped);
+    this.queue = new ApplyQueue(loop, this, log, budget);
+    this.captures = new Captures(this, loop);
+  }
+
+  /** Returns the values and tasks that wait for the machines. Thread: any. */
+  public ApplyQueue queue() {
+    return queue;
   }
 
   /** Returns the access to the state of the machines. Thread: any. */
@@ -99,165 +117,38 @@ public final class Applier {
     return captures;
   }
 
-  /**
-   * Adds the value of the next instance. Thread: any, but only one at a time.
-   *
-   * @param time the time of the group after the value: {@link BuiltInState#time}
-   * @param verdicts the result of {@link BuiltInState#execute} for the value
-   * @param callers the callers that wait for the entries
-   */
-  public void add(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
-    addedUpTo = instance;
-    queue.addValue(instance, value, time, verdicts, callers);
+  /** Returns the present machines with their tables. Thread: any. */
+  public CommandPipeline pipeline() {
+    return pipeline;
+  }
+
+  /** Returns the present machines. Thread: any. */
+  public StateMachines machines() {
+    return pipeline.machines();
+  }
+
+  /** Returns the events and messages of the group. Thread: any. */
+  public FeedState feed() {
+    return machines().feed().state;
   }
 
   /**
-   * Keeps the next values out of the memory if the node has none left for them. Otherwise each of
-   * thousands of groups could exceed the budget by one value. {@link #limit} must follow. Thread:
-   * the one that calls {@link #add}.
-   *
-   * @param state the state of the group after the last added value
-   * @param maxUsedBytes the part of the node's budget that may be in use
+   * Returns the highest instance that any machine had executed when this applier was created, or
+   * has loaded from a checkpoint since then. After a start, a machine that stores its own state may
+   * be ahead of the log. Thread: any.
    */
-  public void expectValues(BuiltInState state, long maxUsedBytes) {
-    queue.expectValues(state, maxUsedBytes);
+  public long heldUpTo() {
+    return machines().heldUpTo();
   }
 
-  /**
-   * Limits the memory for values that are not applied yet. Above the limit, or above the free part
-   * of the node's budget, later values are not kept in memory until the machines have caught up.
-   * Thread: the one that calls {@link #add}.
-   *
-   * @param state the state of the group after the last added value
-   * @param maxHeldBytes the approximate limit in bytes
-   * @return whether values are not kept in memory now, so that {@link #setReadableUpTo} must be
-   *     called
-   */
-  public boolean limit(BuiltInState state, long maxHeldBytes) {
-    return queue.limit(state, maxHeldBytes);
-  }
-
-  /** Returns whether there are unapplied values that are not kept in memory. Thread: any. */
-  public boolean hasBacklog() {
-    return queue.hasBacklog();
-  }
-
-  /** Sets the instance up to which all values can be read from the log. */
-  public void setReadableUpTo(long instance) {
-    queue.setReadableUpTo(instance);
-  }
-
-  /**
-   * Holds back the values and checkpoints above an instance, because the log does not hold their
-   * records on disk yet. Call it before such a value is added, and again when the log has synced.
-   * Initially, nothing is held back. Rule V6. Thread: the one that calls {@link #add}.
-   */
-  public void setLoggedUpTo(long instance) {
-    queue.setLoggedUpTo(instance);
-  }
-
-  /** Returns whether {@link #setLoggedUpTo} holds the value of an instance back. Thread: any. */
-  public boolean waitsForLog(long instance) {
-    return queue.waitsForLog(instance);
-  }
-
-  /** Sets the commands that are not executed. Call it before their values are added. */
-  public void skip(Skips known) {
-    runner.skip(known);
-  }
-
-  /** Returns the commands that are not executed. Thread: any. */
-  public Skips skips() {
-    return runner.skips();
-  }
-
-  /**
-   * Stops calling the machines, as after a failure. Later values are reported as lost. Thread: any.
-   */
-  public void stop() {
-    runner.stop();
-  }
-
-  /**
-   * Asks new machines for the last instance that they have executed. Thread: one that may block.
-   *
-   * @throws IllegalArgumentException if they differ from the present ones in their ids
-   */
-  public MachineSet prepare(List<StateMachine> next) {
-    CommandPipeline prepared = runner.pipeline().successor(next);
-    if (!prepared.machines().canReplace(runner.machines())) {
-      throw new IllegalArgumentException("they must have the ids of the former ones");
-    }
-    return new MachineSet(prepared);
-  }
-
-  /**
-   * Replaces the stopped machines, after the values and tasks that were added before. The new ones
-   * begin before instance 1, so {@link #restore} and {@link #replay} must follow. Thread: the one
-   * that calls {@link #add}.
-   *
-   * @param mayRun decides on the apply loop whether the new machines are called
-   */
-  public void restart(MachineSet next, BooleanSupplier mayRun) {
-    queue.restore(0, () -> runner.restart(next.pipeline, mayRun));
-  }
-
-  /**
-   * Applies the values that were added before {@link #restart} again, from the log. {@link
-   * #setReadableUpTo} must follow. Thread: the one that calls {@link #add}.
-   *
-   * @param from the state of the group before the first of these values; is changed
-   * @param upTo the last instance that was added
-   */
-  public void replay(BuiltInState from, long upTo) {
-    queue.replay(new Backlog(from, upTo));
-  }
-
-  /** Returns whether {@link #discardState} can make some machines delete their stored state. */
-  public static boolean canDiscard(List<StateMachine> machines) {
-    return machines.stream().allMatch(MachineCalls::canDiscard);
-  }
-
-  /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
-  public void announceDiscard() {
-    runner.announceDiscard();
-  }
-
-  /**
-   * Deletes the events and messages of stopped machines. Thread: apply loop.
-   *
-   * @param ofMachines whether the machines also delete the state that they have stored
-   */
-  public void discardState(boolean ofMachines) throws IOException {
-    runner.discardState(ofMachines);
+  /** Returns the last applied instance. Thread: any. */
+  public long appliedUpTo() {
+    return appliedUpTo;
   }
 
   /** Returns whether no machine is called any more. Thread: any. */
   public boolean isStopped() {
-    return runner.isStopped();
-  }
-
-  /** Returns whether any machine stores its own state. */
-  public boolean storesOwnState() {
-    return runner.machines().storeOwnState();
-  }
-
-  /**
-   * Drops the unapplied values that are not kept in memory or wait for the log, and reports them as
-   * lost. Earlier values are still applied. Thread: any.
-   */
-  public void abandon() {
-    queue.abandon();
-  }
-
-  /**
-   * Stops calling machines. Does not wait for a call that has begun. Reports all unapplied values
-   * as lost, including the value that is being applied. Thread: any.
-   */
-  public void close() {
-    runner.close();
-    queue.close();
-    runner.stop(); // Ends the tasks that wait for an instance.
+    return stopped;
   }
 
   /**
@@ -265,36 +156,158 @@ public final class Applier {
    * {@link #close}, no machine reads them any more. Thread: any.
    */
   public boolean isLoading() {
-    return runner.isLoading();
+    return loading;
   }
 
-  /** Runs a task on the apply loop, after all values and tasks that were added before. */
-  public void inOrder(Runnable task) {
-    inOrder(null, task);
+  /** Returns the commands that are not executed. Thread: any. */
+  public Skips skips() {
+    return skips;
+  }
+
+  /** Sets the commands that are not executed. Call it before their values are added. */
+  public void skip(Skips known) {
+    skips = known;
+  }
+
+  /* Values. */
+
+  @NotInlined
+  void apply(long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+    if (!stopped && instance != appliedUpTo + 1) {
+      fail(
+          instance,
+          "instance " + instance + " cannot be applied after instance " + appliedUpTo,
+          null);
+    }
+    if (stopped) {
+      reportLost(callers);
+      return;
+    }
+    try (ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0)) {
+      if (!execute(instance, value, time, verdicts, callers, large)) {
+        return;
+      }
+    }
+    tellWakeUp(instance, time);
+    runAwaited();
+  }
+
+  /** Executes a value, and reports its results. Returns false if the machines have stopped. */
+  private boolean execute(
+      long instance,
+      Value value,
+      long time,
+      List<Verdict> verdicts,
+      Callers callers,
+      ValueOutputs large) {
+    List<Entry> entries = value.entries();
+    @Nullable Object[] outputs = NO_OUTPUTS;
+    applying = callers.size() == 0 ? null : callers;
+    try {
+      outputs = pipeline.execute(instance, time, value, verdicts, skips, large);
+    } catch (MachineFailedException failed) {
+      stopped = true;
+      MachineFailure failure = failed.failure(entries, verdicts);
+      if (isDiscarding) {
+        logEndedCall(failure.thrown());
+      } else {
+        listener.machineFailed(failure);
+      }
+      runAwaited();
+    } catch (ExecutionFailedException failure) {
+      fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
+    } catch (RuntimeException fault) {
+      fail(
+          instance,
+          "instance " + instance + " cannot be applied: " + ExceptionText.of(fault),
+          fault);
+    }
+    if (stopped) {
+      feed().abandon();
+      reportLost(callers);
+      return false;
+    }
+    applying = null;
+    if (callers.claim()) {
+      answer(instance, callers, verdicts, outputs);
+    }
+    appliedUpTo = instance;
+    listener.applied(instance);
+    return true;
+  }
+
+  private void answer(
+      long instance, Callers callers, List<Verdict> verdicts, @Nullable Object[] outputs) {
+    for (int i = 0; i < callers.size(); i++) {
+      Caller caller = callers.at(i);
+      try {
+        if (caller != null) {
+          listener.answered(caller, verdicts.get(i), instance, outputs[i]);
+        }
+      } catch (RuntimeException | Error fault) {
+        callers.giveBack(i);
+        throw fault;
+      }
+    }
+  }
+
+  private void tellWakeUp(long instance, long time) {
+    long next = pipeline.wakeUpAt();
+    // A later time is told when the former one is over. The group then finds no machine due.
+    if (next < toldWakeUp || (time != 0 && toldWakeUp <= Timestamp.millis(time))) {
+      toldWakeUp = next;
+      listener.wakeUpAt(instance, next);
+    }
+  }
+
+  void fail(long instance, String why, @Nullable Throwable fault) {
+    stopped = true;
+    listener.failed(instance, why, fault);
+    runAwaited();
+  }
+
+  void reportLost(Callers callers) {
+    if (!callers.claim()) {
+      return;
+    }
+    for (int i = 0; i < callers.size(); i++) {
+      Caller caller = callers.at(i);
+      if (caller != null) {
+        listener.lost(caller);
+      }
+    }
+  }
+
+  /** Stops, because the machines lack a value, so that no later one may be applied. */
+  void lose(Callers callers) {
+    stopped = true;
+    reportLost(callers);
+    runAwaited();
   }
 
   /**
-   * Runs a task on the apply loop, after all values and tasks that were added before.
-   *
-   * @param kind the kind of the task, or null. If the machines are behind, the task may replace a
-   *     waiting one of the same kind.
-   */
-  public void inOrder(@Nullable Object kind, Runnable task) {
-    queue.addTask(kind, task);
-  }
-
-  /**
-   * Runs a task on the apply loop as soon as all values up to an instance are applied.
+   * Runs a task on the apply loop as soon as all values up to an instance are applied. Thread: any.
    *
    * @param otherwise runs instead if this applier has failed or was closed
    */
   public void whenApplied(long instance, Runnable then, Runnable otherwise) {
-    loop.execute(() -> runner.await(instance, then, otherwise));
+    loop.execute(() -> await(new AwaitedInstance(instance, then, otherwise)));
   }
 
-  /** Returns the events and messages of the group. Thread: any. */
-  public FeedState feed() {
-    return runner.machines().feed().state;
+  private void await(AwaitedInstance task) {
+    if (awaited == null) {
+      awaited = new PriorityQueue<>(1, (a, b) -> Long.compare(a.instance, b.instance));
+    }
+    awaited.add(task);
+    runAwaited();
+  }
+
+  private void runAwaited() {
+    while (awaited != null && (stopped || awaited.element().instance <= appliedUpTo)) {
+      AwaitedInstance due = awaited.remove();
+      awaited = awaited.isEmpty() ? null : awaited;
+      (stopped ? due.otherwise : due.then).run();
+    }
   }
 
   /** Calls {@link FeedState#trimTo} between two values, ahead of a backlog. Thread: any. */
@@ -306,48 +319,68 @@ public final class Applier {
         });
   }
 
-  /** Returns the connection between the present machines and the feed. Thread: any. */
-  public MachineFeed machineFeed() {
-    return runner.machines().feed();
+  /* Checkpoints. */
+
+  /** See {@link ApplyQueue#restore}. */
+  void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    if (load(instance, time, checkpoint, trusted)) {
+      appliedUpTo = instance;
+      listener.restored(instance);
+      tellWakeUp(instance, time);
+      runAwaited();
+    }
   }
 
-  /** Returns the machines, in the order of the options. Thread: any. */
-  public List<StateMachine> machines() {
-    return runner.machines().inOrderOfOptions();
+  /** Returns whether the machines contain the checkpoint now. */
+  private boolean load(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    // Set before `stopped` is read, so that after close() either isLoading() is true or nothing is
+    // loaded.
+    loading = true;
+    try {
+      if (stopped) {
+        return false;
+      }
+      return pipeline.restore(instance, time, checkpoint, trusted);
+    } catch (Throwable fault) {
+      MemoryAlarm.check(fault);
+      if (isDiscarding) {
+        logEndedCall(fault);
+        return false;
+      }
+      fail(
+          instance,
+          "the checkpoint of group "
+              + group
+              + " at instance "
+              + instance
+              + " was not loaded: "
+              + ExceptionText.quote(fault),
+          fault);
+      return false;
+    } finally {
+      loading = false;
+    }
   }
 
-  /**
-   * Loads a checkpoint into the machines, after the values that are in memory were applied. Skips
-   * the unapplied values that are not in memory, because the checkpoint contains their effects.
-   * Values that are added later are applied after the checkpoint. If {@code trusted}, skips the
-   * machines that have already executed the instance. A machine that the checkpoint does not
-   * contain keeps its state, because it has not executed any value yet.
-   *
-   * @param time the time of the group at that instance: {@link BuiltInState#time}
-   * @param trusted whether the results of {@link StateMachine#executedUpTo} are correct. They may
-   *     be wrong if the process has crashed while the machines were loading a checkpoint.
-   */
-  public void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
-    addedUpTo = Math.max(addedUpTo, instance);
-    queue.restore(instance, () -> runner.restore(instance, time, checkpoint, trusted));
+  /** Reports the callers of an instance as covered by the last checkpoint. */
+  void covered(Backlog.Waiting waiting) {
+    if (!waiting.callers().claim()) {
+      return;
+    }
+    for (int i = 0; i < waiting.callers().size(); i++) {
+      Caller caller = waiting.callers().at(i);
+      if (caller != null) {
+        covered(caller, waiting.verdicts().get(i));
+      }
+    }
   }
 
-  /**
-   * Lets a machine with a feed continue from its stored state, if {@link #keepForNextStart} has
-   * written the feed of the same instance. Must be called before the first value is added. Rule O2.
-   *
-   * @param isTrusted whether the stored state may be used
-   */
-  public void resumeFeed(boolean isTrusted) throws IOException {
-    runner.machines().resumeFeed(isTrusted);
-  }
-
-  /**
-   * Loads the outputs that {@link #keepForNextStart} has written. Must be called before the first
-   * value is added. Rule E8.
-   */
-  public void resumeOutputs(byte[] kept) throws IOException {
-    runner.pipeline().resumeOutputs(kept);
+  void covered(Caller caller, Verdict verdict) {
+    if (stopped) {
+      listener.lost(caller);
+    } else {
+      listener.covered(caller, verdict);
+    }
   }
 
   /**
@@ -355,126 +388,93 @@ public final class Applier {
    * that store their own state need them. Thread: apply loop.
    */
   public void keepForNextStart(CheckedFile outputs) throws IOException {
-    runner.keepForNextStart(outputs);
+    loading = true; // Keeps the data directory locked, as in load().
+    try {
+      if (!closed) {
+        machines().keepFeed();
+        pipeline.keepOutputs(outputs);
+      }
+    } finally {
+      loading = false;
+    }
+  }
+
+  /* The end of the machines, and their replacement. */
+
+  /**
+   * Stops calling the machines, as after a failure. Later values are reported as lost. Thread: any.
+   */
+  public void stop() {
+    stopped = true;
+    loop.execute(this::runAwaited);
   }
 
   /**
-   * Frees the results that the node keeps for repetitions in this group. Call it after {@link
-   * #close}, when no call of a machine runs and all captures are closed. Thread: any.
+   * Stops calling machines. Does not wait for a call that has begun. Reports all unapplied values
+   * as lost, including the value that is being applied. Thread: any.
    */
-  public void releaseResults() {
-    runner.pipeline().releaseResults();
+  public void close() {
+    closed = true;
+    stopped = true;
+    Callers present = applying;
+    if (present != null) {
+      reportLost(present);
+    }
+    queue.close();
+    stop(); // Ends the tasks that wait for an instance.
   }
 
-  /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */
-  public void covered(Caller caller) {
-    queue.addTask(null, () -> runner.covered(caller, Verdict.EXECUTE));
-  }
-
-  /** Passes the instances of the queue to the runner. Thread: apply loop. */
-  private final class Steps implements ApplyQueue.Handler {
-
-    @Override
-    public void apply(
-        long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
-      runner.apply(instance, value, time, verdicts, callers);
-    }
-
-    @Override
-    public int apply(BuiltInState state, long instance, Callers callers) throws IOException {
-      if (runner.isStopped()) {
-        runner.reportLost(callers);
-        return 0;
-      }
-      Value value = log.read(instance);
-      List<Verdict> verdicts = state.execute(instance, value);
-      runner.apply(instance, value, state.time(), verdicts, callers);
-      return value.bytes().length;
-    }
-
-    @Override
-    public void failed(long instance, Callers callers, Throwable why) {
-      runner.fail(
-          instance, "instance " + instance + " cannot be applied from the log: " + why, why);
-      runner.reportLost(callers);
-    }
-
-    @Override
-    public void covered(Backlog.Waiting waiting) {
-      if (!waiting.callers().claim()) {
-        return;
-      }
-      for (int i = 0; i < waiting.callers().size(); i++) {
-        Caller caller = waiting.callers().at(i);
-        if (caller != null) {
-          runner.covered(caller, waiting.verdicts().get(i));
+  /** Calls {@link StateMachine#beforeDiscard} of stopped machines. Rule H5. Thread: any. */
+  public void announceDiscard() {
+    isDiscarding = true;
+    for (StateMachine machine : machines().inOrderOfOptions()) {
+      try {
+        if (machine.storesOwnState()) {
+          machine.beforeDiscard();
         }
+      } catch (RuntimeException | Error fault) {
+        MemoryAlarm.check(fault);
+        logger.error(
+            "Group {}: beforeDiscard of the machine {} has failed.",
+            listener.labels().ofGroup(group),
+            machine.getClass().getName(),
+            printable(fault));
       }
     }
+  }
 
-    @Override
-    public void lost(Callers callers) {
-      runner.lose(callers);
+  private void logEndedCall(@Nullable Throwable fault) {
+    logger.info(
+        "Group {}: a call of a machine has failed before the deletion of its state: {}",
+        listener.labels().ofGroup(group),
+        fault == null ? "its result is wrong" : ExceptionText.quote(fault));
+  }
+
+  /**
+   * Deletes the events and messages of stopped machines.
+   *
+   * @param ofMachines whether the machines also delete the state that they have stored
+   */
+  public void discardState(boolean ofMachines) throws IOException {
+    Invariant.check(stopped, "The state of running machines is deleted");
+    for (StateMachine machine : machines().inOrderOfOptions()) {
+      if (ofMachines && machine.storesOwnState()) {
+        machine.discardStoredState();
+      }
     }
+    feed().clear();
   }
 
-  /** Returns whether all machines support checkpoints. */
-  public boolean hasCheckpoints() {
-    return runner.machines().hasCheckpoints();
-  }
-
-  /** Returns the first machines. Must be called before the first value is added. */
-  public MachineSet firstMachines() {
-    return new MachineSet(runner.pipeline());
-  }
-
-  /**
-   * Returns the highest instance that any machine had executed when this applier was created, or
-   * has loaded from a checkpoint since then. After a start, a machine that stores its own state may
-   * be ahead of the log. Thread: any.
-   */
-  public long heldUpTo() {
-    return runner.machines().heldUpTo();
-  }
-
-  /** Returns a chosen instance beyond which no machine and no feed has come. Thread: any. */
-  public long reachedUpTo() {
-    return Math.max(addedUpTo, heldUpTo());
-  }
-
-  /** Returns the number of open sessions. Thread: apply loop. */
-  public int sessions() {
-    return runner.pipeline().sessions();
-  }
-
-  /** Returns the last applied instance. Thread: any. */
-  public long appliedUpTo() {
-    return runner.appliedUpTo();
-  }
-
-  /** Returns the total size of all values that are not applied yet, in bytes. Thread: any. */
-  public long unappliedBytes() {
-    return queue.unappliedBytes();
-  }
-
-  /**
-   * Returns the approximate memory that is used by values that are not applied yet, in bytes.
-   * Thread: any.
-   */
-  public long heldBytes() {
-    return queue.heldBytes();
-  }
-
-  /**
-   * Returns the duration of the present call of a machine so far, in nanoseconds; 0 if no machine
-   * is being called. Thread: any.
-   */
-  public long blockedNanos() {
-    return runner.machines().calls().blockedNanos();
-  }
-
-  /** Returns the id of the machine that was called last. Thread: any. */
-  public int calledMachine() {
-    return runner.machines().calls().calledMachine();
+  /** See {@link ApplyQueue#restart}. */
+  void restart(CommandPipeline next, BooleanSupplier mayRun) {
+    pipeline = next;
+    feed().clear();
+    isDiscarding = false;
+    appliedUpTo = 0;
+    toldWakeUp = Long.MAX_VALUE;
+    stopped = false; // Before the checks, so that a concurrent stop is not lost.
+    if (closed || !mayRun.getAsBoolean()) {
+      stopped = true;
+    }
   }
 }

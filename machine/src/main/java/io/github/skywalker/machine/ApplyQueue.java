@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,33 +16,10 @@ import org.jspecify.annotations.Nullable;
  * ones are added to a {@link Backlog}, which does not keep values in memory, until the machines
  * have caught up. Rule Q4.
  *
- * <p>Guarded by this object. Its lock is also held while tasks are passed to the loop, so that they
- * stay in order.
+ * <p>Thread: any, unless a method says otherwise. Guarded by this object. Its lock is also held
+ * while tasks are passed to the loop, so that they stay in order.
  */
-final class ApplyQueue {
-
-  /** Handles the instances whose turn has come. Thread: apply loop. */
-  interface Handler {
-
-    /** Applies a value that was kept in memory. */
-    void apply(long instance, Value value, long time, List<Verdict> verdicts, Callers callers);
-
-    /**
-     * Reads the value of an instance from the log, and applies it. Returns its size in bytes.
-     *
-     * @throws IOException if the value cannot be read
-     */
-    int apply(BuiltInState state, long instance, Callers callers) throws IOException;
-
-    /** Called if a value from the log has caused an exception. No later value can be applied. */
-    void failed(long instance, Callers callers, Throwable why);
-
-    /** Called if a checkpoint covers the instance, so that it is not applied. */
-    void covered(Backlog.Waiting waiting);
-
-    /** Called if the instance will not be applied, because the backlog was abandoned. */
-    void lost(Callers callers);
-  }
+public final class ApplyQueue {
 
   /** The approximate memory that a value uses in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 256;
@@ -56,11 +34,13 @@ final class ApplyQueue {
   private static final int MAX_STEPS_AT_ONCE = 64;
 
   private final Executor loop;
-  private final Handler handler;
+  private final Applier applier;
+  private final Applier.ValueReader log;
   private final LogGate gate;
   private final UnappliedBudget budget;
   private final UnappliedBudget.Share share;
   private volatile long unappliedBytes;
+  private volatile long addedUpTo;
 
   /**
    * Usually empty. Contains two backlogs if values were added after a checkpoint that is loaded
@@ -74,18 +54,26 @@ final class ApplyQueue {
   /** See {@link #expectValues}. Thread: the one that adds values. */
   private @Nullable BuiltInState beforeNext;
 
-  ApplyQueue(Executor loop, Handler handler, UnappliedBudget budget) {
+  ApplyQueue(Executor loop, Applier applier, Applier.ValueReader log, UnappliedBudget budget) {
     this.budget = budget;
     this.share = budget.new Share();
     this.loop = loop;
-    this.handler = handler;
+    this.applier = applier;
+    this.log = log;
     this.gate = new LogGate(loop);
   }
 
-  /** See {@link Applier#add}. */
+  /**
+   * Adds the value of the next instance. Thread: any, but only one at a time.
+   *
+   * @param time the time of the group after the value: {@link BuiltInState#time}
+   * @param verdicts the result of {@link BuiltInState#execute} for the value
+   * @param callers the callers that wait for the entries
+   */
   @NotInlined
-  synchronized void addValue(
+  public synchronized void add(
       long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
+    addedUpTo = instance;
     UNAPPLIED.addAndGet(this, value.bytes().length);
     if (beforeNext != null && beforeNext.executedUpTo() + 1 == instance) {
       openUnlessOpen(beforeNext);
@@ -96,7 +84,7 @@ final class ApplyQueue {
       return;
     }
     share.take(heapBytesOf(value));
-    addTask(null, new HeldValue(this, instance, value, time, verdicts, callers));
+    inOrder(new HeldValue(this, instance, value, time, verdicts, callers));
   }
 
   private static int heapBytesOf(Value value) {
@@ -119,7 +107,7 @@ final class ApplyQueue {
     @NotInlined
     public void run() {
       try {
-        queue.handler.apply(instance, value, time, verdicts, callers);
+        queue.applier.apply(instance, value, time, verdicts, callers);
       } finally {
         release();
       }
@@ -128,7 +116,7 @@ final class ApplyQueue {
     @Override
     public void abandon() {
       try {
-        queue.handler.lost(callers);
+        queue.applier.lose(callers);
       } finally {
         release();
       }
@@ -157,35 +145,73 @@ final class ApplyQueue {
     return backlogs.isEmpty() ? null : backlogs.get(backlogs.size() - 1);
   }
 
-  /** Adds a task; see {@link Applier#inOrder(Object, Runnable)}. */
-  void addTask(@Nullable Object kind, Runnable task) {
-    synchronized (this) {
-      Backlog last = last();
-      if (last != null) {
-        last.addTask(kind, task);
-      } else {
-        gate.execute(task);
-      }
+  /** Runs a task on the apply loop, after all values and tasks that were added before. */
+  public void inOrder(Runnable task) {
+    inOrder(null, task);
+  }
+
+  /**
+   * Like {@link #inOrder(Runnable)}. If the machines are behind, the task may replace a waiting one
+   * of the same kind.
+   */
+  public synchronized void inOrder(@Nullable Object kind, Runnable task) {
+    Backlog last = last();
+    if (last != null) {
+      last.addTask(kind, task);
+    } else {
+      gate.execute(task);
     }
   }
 
   /**
-   * Adds a task that loads a checkpoint. The checkpoint covers all instances that were added
-   * before.
+   * Loads a checkpoint into the machines, after the values that are in memory were applied. Skips
+   * the unapplied values that are not in memory, because the checkpoint contains their effects.
+   * Values that are added later are applied after the checkpoint. If {@code trusted}, skips the
+   * machines that have already executed the instance. A machine that the checkpoint does not
+   * contain keeps its state, because it has not executed any value yet.
+   *
+   * @param time the time of the group at that instance: {@link BuiltInState#time}
+   * @param trusted whether the results of {@link StateMachine#executedUpTo} are correct. They may
+   *     be wrong if the process has crashed while the machines were loading a checkpoint.
    */
-  void restore(long instance, Runnable load) {
-    synchronized (this) {
-      backlogs.forEach(Backlog::markCovered);
-      addTask(null, new Load(instance, load));
-      continueIfWaiting();
-    }
+  public synchronized void restore(
+      long instance, long time, CheckpointSource checkpoint, boolean trusted) {
+    addedUpTo = Math.max(addedUpTo, instance);
+    coverAll(instance, () -> applier.restore(instance, time, checkpoint, trusted));
   }
 
-  /** Adds instances that were added before once more. All earlier backlogs must be covered. */
-  void replay(Backlog again) {
-    synchronized (this) {
-      open(again);
-    }
+  /**
+   * Replaces the stopped machines, after the values and tasks that were added before. The new ones
+   * begin before instance 1, so {@link #restore} and {@link #replay} must follow. Thread: the one
+   * that calls {@link #add}.
+   *
+   * @param mayRun decides on the apply loop whether the new machines are called
+   */
+  public synchronized void restart(CommandPipeline next, BooleanSupplier mayRun) {
+    coverAll(0, () -> applier.restart(next, mayRun));
+  }
+
+  /** Adds a task that replaces the effects of all instances that were added before. */
+  private void coverAll(long instance, Runnable load) {
+    backlogs.forEach(Backlog::markCovered);
+    inOrder(new Load(instance, load));
+    continueIfWaiting();
+  }
+
+  /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */
+  public void covered(Caller caller) {
+    inOrder(() -> applier.covered(caller, Verdict.EXECUTE));
+  }
+
+  /**
+   * Applies the values that were added before {@link #restart} again, from the log. {@link
+   * #setReadableUpTo} must follow. Thread: the one that calls {@link #add}.
+   *
+   * @param from the state of the group before the first of these values; is changed
+   * @param upTo the last instance that was added
+   */
+  public synchronized void replay(BuiltInState from, long upTo) {
+    open(new Backlog(from, upTo));
   }
 
   private void open(Backlog backlog) {
@@ -196,13 +222,29 @@ final class ApplyQueue {
     }
   }
 
-  /** See {@link Applier#expectValues}. */
-  void expectValues(BuiltInState state, long maxUsedBytes) {
+  /**
+   * Keeps the next values out of the memory if the node has none left for them. Otherwise each of
+   * thousands of groups could exceed the budget by one value. {@link #limit} must follow. Thread:
+   * the one that calls {@link #add}.
+   *
+   * @param state the state of the group after the last added value
+   * @param maxUsedBytes the part of the node's budget that may be in use
+   */
+  public void expectValues(BuiltInState state, long maxUsedBytes) {
     beforeNext = budget.hasRoom(maxUsedBytes) || state.isFoundingUnknown() ? null : state.copy();
   }
 
-  /** See {@link Applier#limit}. */
-  boolean limit(BuiltInState state, long maxBytes) {
+  /**
+   * Limits the memory for values that are not applied yet. Above the limit, or above the free part
+   * of the node's budget, later values are not kept in memory until the machines have caught up.
+   * Thread: the one that calls {@link #add}.
+   *
+   * @param state the state of the group after the last added value
+   * @param maxBytes the approximate limit in bytes
+   * @return whether values are not kept in memory now, so that {@link #setReadableUpTo} must be
+   *     called
+   */
+  public boolean limit(BuiltInState state, long maxBytes) {
     beforeNext = null;
     if (share.bytes() > Math.min(maxBytes, budget.freeBytes())) {
       synchronized (this) {
@@ -220,37 +262,42 @@ final class ApplyQueue {
     }
   }
 
-  /** Returns whether there is a backlog. */
-  boolean hasBacklog() {
+  /** Returns whether there are unapplied values that are not kept in memory. */
+  public boolean hasBacklog() {
     return hasBacklog;
   }
 
-  long unappliedBytes() {
+  /** Returns the total size of all values that are not applied yet, in bytes. */
+  public long unappliedBytes() {
     return unappliedBytes;
   }
 
-  long heldBytes() {
+  /** Returns the approximate memory that is used by values that are not applied yet, in bytes. */
+  public long heldBytes() {
     return share.bytes();
   }
 
-  /** Sets the instance up to which the log can be read. */
-  void setReadableUpTo(long instance) {
-    synchronized (this) {
-      backlogs.forEach(backlog -> backlog.setReadableUpTo(instance));
-      continueIfWaiting();
-    }
+  /** Sets the instance up to which all values can be read from the log. */
+  public synchronized void setReadableUpTo(long instance) {
+    backlogs.forEach(backlog -> backlog.setReadableUpTo(instance));
+    continueIfWaiting();
   }
 
-  /** See {@link Applier#setLoggedUpTo}. */
-  void setLoggedUpTo(long instance) {
-    synchronized (this) {
-      gate.setLoggedUpTo(instance);
-      continueIfWaiting();
-    }
+  /**
+   * Holds back the values and checkpoints above an instance, because the log does not hold their
+   * records on disk yet. Call it before such a value is added, and again when the log has synced.
+   * Initially, nothing is held back. Rule V6. Thread: the one that calls {@link #add}.
+   */
+  public synchronized void setLoggedUpTo(long instance) {
+    gate.setLoggedUpTo(instance);
+    continueIfWaiting();
   }
 
-  /** Reports the instances of the backlogs, and those that wait for the log, as lost. */
-  void abandon() {
+  /**
+   * Drops the unapplied values that are not kept in memory or wait for the log, and reports them as
+   * lost. Earlier values are still applied.
+   */
+  public void abandon() {
     synchronized (this) {
       abandoned = true;
       gate.abandon();
@@ -327,17 +374,17 @@ final class ApplyQueue {
     }
     Backlog.Waiting waiting = current.takeWaiting(instance);
     if (abandoned) {
-      return () -> handler.lost(waiting.callers());
+      return () -> applier.lose(waiting.callers());
     }
     if (current.isCovered()) {
-      return () -> handler.covered(waiting);
+      return () -> applier.covered(waiting);
     }
     return () -> apply(current, instance, waiting);
   }
 
   private void apply(Backlog current, long instance, Backlog.Waiting waiting) {
     try {
-      int bytes = handler.apply(current.state(), instance, waiting.callers());
+      int bytes = readAndApply(current.state(), instance, waiting.callers());
       if (current.hasCounted(instance)) {
         UNAPPLIED.addAndGet(this, -bytes);
         synchronized (this) {
@@ -347,24 +394,44 @@ final class ApplyQueue {
     } catch (IOException unreadable) {
       if (isCovered(current)) {
         // A checkpoint was added in the meantime, and the value may be deleted from the log.
-        handler.covered(waiting);
+        applier.covered(waiting);
       } else {
-        handler.failed(instance, waiting.callers(), unreadable);
+        failed(instance, waiting.callers(), unreadable);
       }
     } catch (RuntimeException | Error fault) {
-      handler.failed(instance, waiting.callers(), fault);
+      failed(instance, waiting.callers(), fault);
       throw fault;
     }
   }
 
-  private boolean isCovered(Backlog backlog) {
-    synchronized (this) {
-      return backlog.isCovered();
+  /** Returns the size of the value in bytes. */
+  private int readAndApply(BuiltInState state, long instance, Callers callers) throws IOException {
+    if (applier.isStopped()) {
+      applier.reportLost(callers);
+      return 0;
     }
+    Value value = log.read(instance);
+    List<Verdict> verdicts = state.execute(instance, value);
+    applier.apply(instance, value, state.time(), verdicts, callers);
+    return value.bytes().length;
   }
 
-  /** See {@link Applier#waitsForLog}. */
-  boolean waitsForLog(long instance) {
+  private void failed(long instance, Callers callers, Throwable why) {
+    applier.fail(instance, "instance " + instance + " cannot be applied from the log: " + why, why);
+    applier.reportLost(callers);
+  }
+
+  private synchronized boolean isCovered(Backlog backlog) {
+    return backlog.isCovered();
+  }
+
+  /** Returns whether {@link #setLoggedUpTo} holds the value of an instance back. */
+  public boolean waitsForLog(long instance) {
     return instance > gate.loggedUpTo();
+  }
+
+  /** Returns a chosen instance beyond which no machine and no feed has come. */
+  public long reachedUpTo() {
+    return Math.max(addedUpTo, applier.heldUpTo());
   }
 }

@@ -27,16 +27,14 @@ public final class Captures {
     void failed(Throwable why);
   }
 
-  private final MachineRunner runner;
-  private final ApplyQueue queue;
+  private final Applier applier;
   private final Executor loop;
 
   /** Null until the first capture. Written by the apply loop. */
   private volatile @Nullable CapturedStates captured;
 
-  Captures(MachineRunner runner, ApplyQueue queue, Executor loop) {
-    this.runner = runner;
-    this.queue = queue;
+  Captures(Applier applier, Executor loop) {
+    this.applier = applier;
     this.loop = loop;
   }
 
@@ -48,34 +46,35 @@ public final class Captures {
    *     machine would then capture a later state.
    */
   public void checkpoint(long instance, Callback then) {
-    queue.addTask(
-        null,
-        () -> {
-          if (runner.isStopped()
-              || runner.appliedUpTo() != instance
-              || runner.machines().heldUpTo() > instance) {
-            then.failed(new IOException("The state machines are not at instance " + instance));
-            return;
-          }
-          Capture capture;
-          try {
-            capture = runner.pipeline().capture(instance);
-          } catch (IOException | RuntimeException | Error fault) {
-            MemoryAlarm.check(fault);
-            callFailed(fault);
-            then.failed(fault);
-            return;
-          }
-          // The node may have closed the loop that would write the capture.
-          if (runner.isStopped()) {
-            try (capture) {
-              then.failed(new IOException("The state machines have stopped"));
-            }
-            return;
-          }
-          captured().add(capture);
-          then.captured(capture);
-        });
+    applier
+        .queue()
+        .inOrder(
+            () -> {
+              if (applier.isStopped()
+                  || applier.appliedUpTo() != instance
+                  || applier.machines().heldUpTo() > instance) {
+                then.failed(new IOException("The state machines are not at instance " + instance));
+                return;
+              }
+              Capture capture;
+              try {
+                capture = applier.pipeline().capture(instance);
+              } catch (IOException | RuntimeException | Error fault) {
+                MemoryAlarm.check(fault);
+                callFailed(fault);
+                then.failed(fault);
+                return;
+              }
+              // The node may have closed the loop that would write the capture.
+              if (applier.isStopped()) {
+                try (capture) {
+                  then.failed(new IOException("The state machines have stopped"));
+                }
+                return;
+              }
+              captured().add(capture);
+              then.captured(capture);
+            });
   }
 
   /**
@@ -87,12 +86,12 @@ public final class Captures {
   public SortedMap<Integer, StateDigest> digests() throws IOException {
     SortedMap<Integer, StateDigest> digests;
     try {
-      digests = runner.machines().captureDigests(runner.appliedUpTo());
+      digests = applier.machines().captureDigests(applier.appliedUpTo());
     } catch (IOException | RuntimeException thrown) {
       callFailed(thrown);
       throw thrown;
     }
-    if (runner.isStopped()) { // The node may have closed the loop that would compute them.
+    if (applier.isStopped()) { // The node may have closed the loop that would compute them.
       digests.values().forEach(StateDigest::close);
       digests.clear();
     }
@@ -103,7 +102,7 @@ public final class Captures {
   /** See {@link QueryMachine#captureQuery}. The caller closes the result. Thread: apply loop. */
   public Optional<CapturedQuery> query(QueryMachine machine, byte[] question) throws Exception {
     // The node may have closed the loop that would answer it.
-    return runner.isStopped()
+    return applier.isStopped()
         ? Optional.empty()
         : machine.captureQuery(question).map(query -> captured().add(query));
   }
@@ -113,15 +112,15 @@ public final class Captures {
    * machines if it {@link #concernsState}. Thread: any.
    */
   public void callFailed(Throwable thrown) {
-    if (runner.isStopped() || !concernsState(thrown)) {
+    if (applier.isStopped() || !concernsState(thrown)) {
       return;
     }
-    StateMachines called = runner.machines();
+    StateMachines called = applier.machines();
     loop.execute(
         () -> {
-          if (!runner.isStopped() && runner.machines() == called) {
-            runner.fail(
-                runner.appliedUpTo() + 1,
+          if (!applier.isStopped() && applier.machines() == called) {
+            applier.fail(
+                applier.appliedUpTo() + 1,
                 "a machine cannot read its state: " + ExceptionText.quote(thrown),
                 thrown);
           }

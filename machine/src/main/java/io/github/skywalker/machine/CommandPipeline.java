@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: apply loop.
  */
-final class CommandPipeline {
+public final class CommandPipeline {
 
   private final int group;
   private final StateMachines machines;
@@ -67,14 +67,24 @@ final class CommandPipeline {
   }
 
   /** Thread: any. */
-  StateMachines machines() {
+  public StateMachines machines() {
     return machines;
   }
 
-  /** Returns a pipeline for further machines of the group. Thread: one that may block. */
-  CommandPipeline successor(List<StateMachine> next) {
-    return new CommandPipeline(
-        group, next, results, feed.state, machines.calls().clock, machines.stopped);
+  /**
+   * Returns a pipeline for new machines. Asks them for the last instance that they have executed.
+   * Thread: one that may block.
+   *
+   * @throws IllegalArgumentException if they differ from the present ones in their ids
+   */
+  public CommandPipeline successor(List<StateMachine> next) {
+    CommandPipeline prepared =
+        new CommandPipeline(
+            group, next, results, feed.state, machines.calls().clock, machines.stopped);
+    if (!prepared.machines.canReplace(machines)) {
+      throw new IllegalArgumentException("they must have the ids of the former ones");
+    }
+    return prepared;
   }
 
   /** Returns the table of the request ids, which the first call creates. */
@@ -85,7 +95,8 @@ final class CommandPipeline {
     return requests;
   }
 
-  int sessions() {
+  /** Returns the number of open sessions. */
+  public int sessions() {
     return sessions.size();
   }
 
@@ -219,15 +230,21 @@ final class CommandPipeline {
     }
   }
 
-  /** See {@link Applier#resumeOutputs}. */
-  void resumeOutputs(byte[] kept) throws IOException {
+  /**
+   * Loads the outputs that {@link Applier#keepForNextStart} has written. Must be called before the
+   * first value is added. Rule E8.
+   */
+  public void resumeOutputs(byte[] kept) throws IOException {
     if (kept.length > 0) {
       requests().kept.load(kept);
     }
   }
 
-  /** See {@link Applier#releaseResults}. */
-  void releaseResults() {
+  /**
+   * Frees the results that the node keeps for repetitions in this group. Call it after {@link
+   * Applier#close}, when no call of a machine runs and all captures are closed. Thread: any.
+   */
+  public void releaseResults() {
     sessions.clear();
     if (requests != null) {
       requests.kept.dropUpTo(Long.MAX_VALUE);
@@ -256,7 +273,7 @@ final class CommandPipeline {
    * executed its instance.
    *
    * @param timestamp the time of the group at that instance, as for {@link #execute}
-   * @param trusted see {@link Applier#restore}
+   * @param trusted see {@link ApplyQueue#restore}
    * @return false if no machine may be called any more, and a machine has not loaded the checkpoint
    */
   boolean restore(long instance, long timestamp, CheckpointSource checkpoint, boolean trusted)

@@ -50,7 +50,7 @@ final class LogGate {
     return task;
   }
 
-  /** See {@link Applier#setLoggedUpTo}. */
+  /** See {@link ApplyQueue#setLoggedUpTo}. */
   void setLoggedUpTo(long instance) {
     loggedUpTo = instance;
     release();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: apply loop, unless a method says otherwise.
  */
-final class MachineCalls {
+public final class MachineCalls {
   /** Returns the object that stands for the output of the execution at a position. */
   interface Holder {
     @Nullable Object hold(int position, @Nullable Object output);
@@ -64,7 +64,7 @@ final class MachineCalls {
   }
 
   /** Returns whether a machine stores no state, or can delete it. */
-  static boolean canDiscard(StateMachine machine) {
+  public static boolean canDiscard(StateMachine machine) {
     try {
       return !machine.storesOwnState() || overrides(machine.getClass(), "discardStoredState");
     } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
@@ -162,16 +162,16 @@ final class MachineCalls {
   }
 
   /**
-   * Returns the duration of the present call so far, in nanoseconds; 0 if no machine is being
-   * called. Thread: any.
+   * Returns the duration of the present call of a machine so far, in nanoseconds; 0 if no machine
+   * is being called. Thread: any.
    */
-  long blockedNanos() {
+  public long blockedNanos() {
     long since = callSince;
     return since == Long.MIN_VALUE ? 0 : Math.max(0, clock.nanos() - since);
   }
 
   /** Returns the id of the machine that was called last. Thread: any. */
-  int calledMachine() {
+  public int calledMachine() {
     return calledMachine;
   }
 }

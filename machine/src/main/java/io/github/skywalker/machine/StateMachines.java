@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: apply loop, unless a method says otherwise.
  */
-final class StateMachines {
+public final class StateMachines {
 
   /** One machine. */
   private static final class Slot {
@@ -109,7 +109,7 @@ final class StateMachines {
   }
 
   /** Thread: any. */
-  List<StateMachine> inOrderOfOptions() {
+  public List<StateMachine> inOrderOfOptions() {
     return inOrderOfOptions;
   }
 
@@ -157,8 +157,15 @@ final class StateMachines {
     return slot.machine;
   }
 
-  /** See {@link Applier#resumeFeed}. Other machines would need the messages of earlier values. */
-  void resumeFeed(boolean isTrusted) throws IOException {
+  /**
+   * Lets a machine with a feed continue from its stored state, if {@link Applier#keepForNextStart}
+   * has written the feed of the same instance. Must be called before the first value is added. Rule
+   * O2.
+   *
+   * @param isTrusted whether the stored state may be used
+   */
+  public void resumeFeed(boolean isTrusted) throws IOException {
+    // Other machines would need the messages of earlier values.
     long instance = feed.resume(isTrusted && slots.length == 1);
     if (instance > 0) {
       slots[0].executedUpTo = instance;
@@ -174,12 +181,12 @@ final class StateMachines {
   }
 
   /** Returns whether all machines support checkpoints. */
-  boolean hasCheckpoints() {
+  public boolean hasCheckpoints() {
     return all().stream().allMatch(machine -> machine.checkpoint().isPresent());
   }
 
-  /** Returns whether any machine stores its own state. */
-  boolean storeOwnState() {
+  /** Returns whether any machine stores its own state. Thread: any. */
+  public boolean storeOwnState() {
     return storeOwnState;
   }
 
@@ -188,13 +195,16 @@ final class StateMachines {
     return ids().equals(former.ids());
   }
 
-  /** See {@link Applier.MachineSet#leastExecuted}. */
-  long leastExecuted() {
+  /** Returns the last instance that every machine has executed. */
+  public long leastExecuted() {
     return executed().min().orElseThrow();
   }
 
-  /** See {@link Applier.MachineSet#hasStored}. */
-  boolean hasStored(long instance) {
+  /**
+   * Returns whether all machines have stored the state of an instance, also one that must load a
+   * checkpoint for its feed.
+   */
+  public boolean hasStored(long instance) {
     return Arrays.stream(slots)
         .allMatch(
             slot ->
@@ -202,7 +212,7 @@ final class StateMachines {
   }
 
   /** See {@link Applier#heldUpTo}. Thread: any. */
-  long heldUpTo() {
+  public long heldUpTo() {
     return heldUpTo;
   }
 
@@ -273,12 +283,12 @@ final class StateMachines {
   }
 
   /** Returns the calls of the machines, for other threads to watch. Thread: any. */
-  MachineCalls calls() {
+  public MachineCalls calls() {
     return calls;
   }
 
-  /** Thread: any. */
-  MachineFeed feed() {
+  /** Returns the connection between the machines and the feed. Thread: any. */
+  public MachineFeed feed() {
     return feed;
   }
 }

@@ -277,8 +277,8 @@ class ApplierTest {
       callers = Callers.of(1);
       callers.put(0, new Caller(result -> {}, instance, 0, false));
     }
-    applier.add(instance, value, by.time(), verdicts, callers);
-    applier.limit(by, BOUND);
+    applier.queue().add(instance, value, by.time(), verdicts, callers);
+    applier.queue().limit(by, BOUND);
   }
 
   private void decide(int sequence) {
@@ -313,7 +313,7 @@ class ApplierTest {
           throw new IllegalStateException("the disk is full");
         };
     if (loads) {
-      applier.restore(1, 0, source, false);
+      applier.queue().restore(1, 0, source, false);
     } else {
       decide(1);
     }
@@ -340,21 +340,21 @@ class ApplierTest {
   /** Rule V6. */
   @Test
   void aValueAndAllLaterTasksWaitUntilTheLogHoldsIt() {
-    applier.setLoggedUpTo(1);
+    applier.queue().setLoggedUpTo(1);
     decide(1);
     decide(2);
-    applier.inOrder(() -> events.add("task"));
+    applier.queue().inOrder(() -> events.add("task"));
     decide(3);
     run();
     assertEquals(executed(1, 1), events);
 
     events.clear();
-    applier.setLoggedUpTo(2);
-    applier.abandon();
+    applier.queue().setLoggedUpTo(2);
+    applier.queue().abandon();
     run();
     assertEquals(
         List.of("execute 2", "caller 2 EXECUTE output 2", "task", "caller 3 lost"), events);
-    assertEquals(0, applier.heldBytes());
+    assertEquals(0, applier.queue().heldBytes());
   }
 
   @Test
@@ -363,12 +363,12 @@ class ApplierTest {
       decide(i);
     }
     run();
-    applier.restore(10, 0, source, true);
-    applier.setLoggedUpTo(10);
+    applier.queue().restore(10, 0, source, true);
+    applier.queue().setLoggedUpTo(10);
     decide(11);
     run();
     assertEquals("restored 10", events.get(events.size() - 1));
-    applier.setLoggedUpTo(11);
+    applier.queue().setLoggedUpTo(11);
     run();
     assertEquals("caller 11 EXECUTE output 11", events.get(events.size() - 1));
   }
@@ -378,17 +378,19 @@ class ApplierTest {
     for (int i = 1; i <= 100; i++) {
       decide(i);
     }
-    assertTrue(applier.heldBytes() < 2 * BOUND, () -> applier.heldBytes() + " bytes are in memory");
-    assertTrue(applier.unappliedBytes() > 100 * 100);
-    applier.setReadableUpTo(100);
+    assertTrue(
+        applier.queue().heldBytes() < 2 * BOUND,
+        () -> applier.queue().heldBytes() + " bytes are in memory");
+    assertTrue(applier.queue().unappliedBytes() > 100 * 100);
+    applier.queue().setReadableUpTo(100);
     run();
 
     assertEquals(executed(1, 100), events);
     assertTrue(readInstances.size() > 90);
-    assertEquals(0, applier.heldBytes());
-    assertEquals(0, applier.unappliedBytes());
+    assertEquals(0, applier.queue().heldBytes());
+    assertEquals(0, applier.queue().unappliedBytes());
     assertEquals(100, applier.appliedUpTo());
-    assertFalse(applier.hasBacklog());
+    assertFalse(applier.queue().hasBacklog());
   }
 
   @Test
@@ -396,7 +398,7 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    applier.setReadableUpTo(10);
+    applier.queue().setReadableUpTo(10);
     run();
     readInstances.clear();
     decide(11);
@@ -421,8 +423,8 @@ class ApplierTest {
     expected.add("caller 4 lost");
     assertEquals(expected, events);
     assertEquals(1, applier.appliedUpTo());
-    assertEquals(0, applier.heldBytes());
-    assertEquals(0, applier.unappliedBytes());
+    assertEquals(0, applier.queue().heldBytes());
+    assertEquals(0, applier.queue().unappliedBytes());
   }
 
   @Test
@@ -430,11 +432,11 @@ class ApplierTest {
     for (int i = 1; i <= 20; i++) {
       decide(i);
     }
-    applier.setReadableUpTo(12);
+    applier.queue().setReadableUpTo(12);
     run();
     assertEquals(12, applier.appliedUpTo());
     decide(21);
-    applier.setReadableUpTo(21);
+    applier.queue().setReadableUpTo(21);
     run();
 
     assertEquals(executed(1, 21), events);
@@ -443,7 +445,7 @@ class ApplierTest {
   @Test
   void aNewMachineKeepsItsEmptyStateWhenTheOthersLoadACheckpoint() {
     isMissingInCheckpoint = true;
-    applier.restore(11, 0, source, true);
+    applier.queue().restore(11, 0, source, true);
     run();
 
     assertEquals(List.of("restored 11"), events);
@@ -456,9 +458,9 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    applier.setReadableUpTo(10);
+    applier.queue().setReadableUpTo(10);
     run();
-    applier.restore(11, 0, source, true);
+    applier.queue().restore(11, 0, source, true);
     run();
 
     List<String> expected = executed(1, 10);
@@ -473,12 +475,12 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    assertTrue(applier.hasBacklog());
+    assertTrue(applier.queue().hasBacklog());
     decide(10);
     decide(Entry.tombstone(1, 1, 11));
     decide(new Entry(1, 1, 12, MACHINE, 7, new byte[1], 0, 1));
     decide(13);
-    applier.setReadableUpTo(14);
+    applier.queue().setReadableUpTo(14);
     run();
 
     List<String> expected = executed(1, 10);
@@ -493,12 +495,12 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    applier.inOrder(() -> events.add("behind 10"));
-    applier.inOrder("master", () -> events.add("old news"));
+    applier.queue().inOrder(() -> events.add("behind 10"));
+    applier.queue().inOrder("master", () -> events.add("old news"));
     decide(11);
-    applier.inOrder("master", () -> events.add("news"));
+    applier.queue().inOrder("master", () -> events.add("news"));
     decide(12);
-    applier.setReadableUpTo(12);
+    applier.queue().setReadableUpTo(12);
     run();
 
     List<String> expected = executed(1, 10);
@@ -513,12 +515,12 @@ class ApplierTest {
   void valuesInMemoryAreAppliedEvenIfTheBacklogIsAbandoned() {
     decide(1);
     decide(2);
-    assertFalse(applier.hasBacklog());
+    assertFalse(applier.queue().hasBacklog());
     for (int i = 3; i <= 10; i++) {
       decide(i);
     }
-    applier.inOrder(() -> events.add("behind 10"));
-    applier.abandon();
+    applier.queue().inOrder(() -> events.add("behind 10"));
+    applier.queue().abandon();
     run();
 
     assertEquals(executed(1, 2), events.subList(0, 4));
@@ -552,7 +554,7 @@ class ApplierTest {
       decide(i);
     }
     applier.whenApplied(10, () -> events.add("applied"), () -> events.add("not applied"));
-    applier.abandon();
+    applier.queue().abandon();
     run();
     assertEquals(1, events.stream().filter("not applied"::equals).count());
   }
@@ -563,7 +565,7 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    applier.setReadableUpTo(10);
+    applier.queue().setReadableUpTo(10);
     run();
 
     assertEquals(1, readInstances.size());
@@ -579,7 +581,7 @@ class ApplierTest {
       decide(i);
     }
     decide(Entry.tombstone(1, 1, 11));
-    assertTrue(applier.hasBacklog());
+    assertTrue(applier.queue().hasBacklog());
     BuiltInState later = state.copy();
     later.restore(
         new GroupImage(
@@ -589,11 +591,11 @@ class ApplierTest {
             null,
             Ballot.ZERO,
             new TreeMap<>(Map.of(1, new OriginTable.Row(1, 20)))));
-    applier.restore(20, 0, source, true);
+    applier.queue().restore(20, 0, source, true);
     for (int i = 21; i <= 40; i++) {
       decide(later, new Entry(1, 1, i, MACHINE, 0, new byte[100], 0, 100));
     }
-    applier.setReadableUpTo(40);
+    applier.queue().setReadableUpTo(40);
     run();
 
     List<String> expected = new ArrayList<>(executed(1, 3));
@@ -607,9 +609,9 @@ class ApplierTest {
     assertEquals(expected, events);
     assertTrue(readInstances.get(0) > 20);
     assertEquals(40, applier.appliedUpTo());
-    assertEquals(0, applier.heldBytes());
-    assertEquals(0, applier.unappliedBytes());
-    assertFalse(applier.hasBacklog());
+    assertEquals(0, applier.queue().heldBytes());
+    assertEquals(0, applier.queue().unappliedBytes());
+    assertFalse(applier.queue().hasBacklog());
   }
 
   @Test
@@ -636,10 +638,10 @@ class ApplierTest {
   void anUntrustedMachineLoadsTheCheckpointEvenIfItReportsALaterInstance() {
     executedUpTo = 9;
     applier = newApplier();
-    applier.restore(5, 0, source, true);
+    applier.queue().restore(5, 0, source, true);
     run();
     assertEquals(9, applier.heldUpTo());
-    applier.restore(5, 0, source, false);
+    applier.queue().restore(5, 0, source, false);
     applier.captures().checkpoint(5, callback);
     run();
 
@@ -663,7 +665,7 @@ class ApplierTest {
             () -> 0,
             this::read,
             listener);
-    applier.restore(5, 0, source, true);
+    applier.queue().restore(5, 0, source, true);
     run();
 
     assertEquals(List.of("load 5 into " + MACHINE), events);
@@ -713,17 +715,19 @@ class ApplierTest {
       decide(i);
     }
     RuntimeException fault = new IllegalStateException("bug");
-    applier.inOrder(
-        () -> {
-          throw fault;
-        });
+    applier
+        .queue()
+        .inOrder(
+            () -> {
+              throw fault;
+            });
     decide(11);
-    applier.setReadableUpTo(11);
+    applier.queue().setReadableUpTo(11);
 
     assertSame(fault, assertThrows(IllegalStateException.class, this::run));
     run();
     assertEquals(executed(1, 11), events);
-    assertFalse(applier.hasBacklog());
+    assertFalse(applier.queue().hasBacklog());
   }
 
   @Test
@@ -731,7 +735,7 @@ class ApplierTest {
     for (int i = 1; i <= 10; i++) {
       decide(i);
     }
-    applier.setReadableUpTo(10);
+    applier.queue().setReadableUpTo(10);
     failingCaller = "caller 9";
 
     assertThrows(IllegalStateException.class, this::run);
@@ -751,7 +755,7 @@ class ApplierTest {
     callers.put(0, new Caller(result -> {}, 1, 0, false));
     Value value = Value.batch(List.of(new Entry(1, 1, 1, MACHINE, 0, new byte[1], 0, 1)));
     List<Verdict> tooFew = List.of();
-    applier.add(1, value, 0, tooFew, callers);
+    applier.queue().add(1, value, 0, tooFew, callers);
     run();
 
     assertEquals(2, events.size(), events::toString);

@@ -171,7 +171,9 @@ final class WakeUpTest {
     for (long instance = 1; instance <= 4; instance++) {
       Entry entry = new Entry(1, 1, instance, 1001, 0, new byte[1], 0, 1);
       Value value = Value.batch(List.of(entry));
-      applier.add(instance, value, instance < 4 ? 0 : NOW, List.of(Verdict.EXECUTE), Callers.NONE);
+      applier
+          .queue()
+          .add(instance, value, instance < 4 ? 0 : NOW, List.of(Verdict.EXECUTE), Callers.NONE);
     }
     assertEquals(List.of("after 1 at 0", "after 4 at " + (NOW + 60_000)), asked);
   }

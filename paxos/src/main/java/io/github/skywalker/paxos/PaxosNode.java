@@ -500,12 +500,12 @@ public final class PaxosNode implements Node {
 
   @Override
   public boolean isMaster(int group) {
-    return groups.find(group).readOnly().isMaster();
+    return groups.find(group).status().isMaster();
   }
 
   @Override
   public OptionalLong fencingToken(int group) {
-    Optional<Master> own = groups.find(group).readOnly().ownMastership();
+    Optional<Master> own = groups.find(group).status().ownMastership();
     return own.isPresent() ? OptionalLong.of(own.get().version()) : OptionalLong.empty();
   }
 

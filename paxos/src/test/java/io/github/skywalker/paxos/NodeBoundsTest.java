@@ -12,6 +12,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.ApplyQueue;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Group;
@@ -73,7 +74,9 @@ final class NodeBoundsTest {
   }
 
   private List<Integer> sessions(int group) {
-    return Stream.of(0, 1, 2).map(place -> replica(place, group).applier().sessions()).toList();
+    return Stream.of(0, 1, 2)
+        .map(place -> replica(place, group).applier().pipeline().sessions())
+        .toList();
   }
 
   private static void pass(Duration time) {
@@ -168,8 +171,14 @@ final class NodeBoundsTest {
       await(
           () -> {
             List<Applier> all = groups.stream().map(id -> replica(0, id).applier()).toList();
-            most[0] = Math.max(most[0], all.stream().mapToLong(Applier::heldBytes).sum());
-            most[1] = Math.max(most[1], all.stream().mapToLong(Applier::unappliedBytes).sum());
+            most[0] =
+                Math.max(
+                    most[0],
+                    all.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
+            most[1] =
+                Math.max(
+                    most[1],
+                    all.stream().map(Applier::queue).mapToLong(ApplyQueue::unappliedBytes).sum());
             return results.size() == 4 * groups.size();
           });
     }
@@ -272,8 +281,12 @@ final class NodeBoundsTest {
                   .filter(id -> cluster.node(0).groups().contains(id))
                   .map(id -> replica(0, id).applier())
                   .toList();
-          most[0] = Math.max(most[0], open.stream().mapToLong(Applier::heldBytes).sum());
-          return ready.isDone() && open.stream().allMatch(each -> each.unappliedBytes() == 0);
+          most[0] =
+              Math.max(
+                  most[0],
+                  open.stream().map(Applier::queue).mapToLong(ApplyQueue::heldBytes).sum());
+          return ready.isDone()
+              && open.stream().allMatch(each -> each.queue().unappliedBytes() == 0);
         });
 
     assertTrue(most[0] > START_BYTES / 2, "the machines have not lagged");

@@ -147,7 +147,10 @@ final class NodeCloseTest {
         results.add(cluster.node(1).propose(0, bytes("value " + i)));
         await(() -> cluster.node(1).report(0).chosenUpTo() > before);
       }
-      await(() -> ((PaxosNode) cluster.node(1)).find(0).applier().blockedNanos() > 0);
+      await(
+          () ->
+              ((PaxosNode) cluster.node(1)).find(0).applier().machines().calls().blockedNanos()
+                  > 0);
       entered.countDown();
       closeWhileBlocked(cluster);
       for (CompletableFuture<ProposeResult> result : results) {

@@ -71,16 +71,16 @@ final class SlowMachineTest {
           () ->
               slow.view().chosenUpTo()
                   == ((PaxosNode) cluster.node(1)).find(0).view().chosenUpTo());
-      assertTrue(slow.applier().unappliedBytes() > PROPOSALS * PAYLOAD / 2);
+      assertTrue(slow.applier().queue().unappliedBytes() > PROPOSALS * PAYLOAD / 2);
       assertTrue(
-          slow.applier().heldBytes() < 2 * BOUND + (1 << 20),
-          () -> slow.applier().heldBytes() + " bytes are held");
+          slow.applier().queue().heldBytes() < 2 * BOUND + (1 << 20),
+          () -> slow.applier().queue().heldBytes() + " bytes are held");
       assertEquals(Status.OVERLOADED, cluster.propose(3, "one more").status());
 
       cluster.machine(3).release();
       cluster.catchUp(3);
       assertEquals(cluster.machine(1).executed, cluster.machine(3).executed);
-      assertEquals(0, slow.applier().heldBytes());
+      assertEquals(0, slow.applier().queue().heldBytes());
       assertEquals(Status.OK, cluster.propose(3, "one more").status());
     }
   }
@@ -99,8 +99,8 @@ final class SlowMachineTest {
 
       Group slow = ((PaxosNode) cluster.start(1, blocked)).find(0);
 
-      assertTrue(slow.applier().unappliedBytes() > 30_000_000);
-      long held = slow.applier().heldBytes();
+      assertTrue(slow.applier().queue().unappliedBytes() > 30_000_000);
+      long held = slow.applier().queue().heldBytes();
       assertTrue(held < 17 << 20, held + " bytes are held");
       blocked.release();
       cluster.catchUp(1);
@@ -139,7 +139,7 @@ final class SlowMachineTest {
         assertEquals(Status.OK, cluster.propose(1, value(i)).status());
       }
       Group slow = ((PaxosNode) cluster.node(3)).find(0);
-      TestCluster.await(() -> slow.applier().hasBacklog());
+      TestCluster.await(() -> slow.applier().queue().hasBacklog());
       long version = cluster.node(1).membership(0).version();
       ControlResult removal =
           cluster

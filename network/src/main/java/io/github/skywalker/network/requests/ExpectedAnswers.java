@@ -2,8 +2,7 @@ package io.github.skywalker.network.requests;
 
 /**
  * Limits the requests in progress by the size of recent answers, so that steady large ones need not
- * wait on a disk. Nodes up to version 0.4.0 drop those that do not fit into their queues. Thread:
- * the loop of the router.
+ * wait on a disk. Thread: the loop of the router.
  */
 final class ExpectedAnswers {
   private static final int MAX_BYTES = 4 << 20;

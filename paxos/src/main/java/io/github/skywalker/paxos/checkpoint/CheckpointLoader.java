@@ -59,18 +59,22 @@ public final class CheckpointLoader {
     scheduler.loading(instance);
     inUse.hold(instance);
     Runnable ended = instance > newestAtStart ? progress.beginLoad(kept.group()) : () -> {};
-    applier.restore(
-        instance,
-        time,
-        NoMachine.isIn(context.options())
-            ? new EmptyCheckpoint()
-            : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, context.disk()),
-        trusted);
-    applier.inOrder(
-        () -> {
-          inUse.release(instance);
-          ended.run();
-        });
+    applier
+        .queue()
+        .restore(
+            instance,
+            time,
+            NoMachine.isIn(context.options())
+                ? new EmptyCheckpoint()
+                : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, context.disk()),
+            trusted);
+    applier
+        .queue()
+        .inOrder(
+            () -> {
+              inUse.release(instance);
+              ended.run();
+            });
   }
 
   /** Whether the group verifies or loads a received checkpoint. Thread: any. */

@@ -177,7 +177,7 @@ public final class CheckpointScheduler {
             inUse,
             cleaner,
             background,
-            applier.storesOwnState(),
+            applier.machines().storeOwnState(),
             new CheckpointSpace.Progress() {
               @Override
               public boolean isClosed() {
@@ -195,7 +195,7 @@ public final class CheckpointScheduler {
     this.observer = context.observer();
     this.progressed = context.progressed();
     this.seed = seed;
-    this.possible = applier.hasCheckpoints();
+    this.possible = applier.machines().hasCheckpoints();
     this.share = drawShare();
   }
 
@@ -428,7 +428,9 @@ public final class CheckpointScheduler {
 
   /** Returns whether the running or the next checkpoint needs writes of the log. Thread: any. */
   public boolean waitsForLog() {
-    return awaitsHint != null || awaitsDecisions || (running && applier.waitsForLog(countsFrom));
+    return awaitsHint != null
+        || awaitsDecisions
+        || (running && applier.queue().waitsForLog(countsFrom));
   }
 
   private boolean mayReplace(long instance) {

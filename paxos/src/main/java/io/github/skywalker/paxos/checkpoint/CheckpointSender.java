@@ -171,7 +171,7 @@ public final class CheckpointSender {
    * @param file 0 for the manifest, or the position in its list of files, from 1 up
    * @return the piece; shorter than requested at the end of the file
    */
-  byte[] readForBackup(long instance, int file, long offset, int length) throws IOException {
+  public byte[] readForBackup(long instance, int file, long offset, int length) throws IOException {
     if (isWitness) {
       throw new IOException("A witness has no state of group " + group() + " for a backup");
     }

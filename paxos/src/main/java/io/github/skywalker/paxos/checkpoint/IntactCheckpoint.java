@@ -2,10 +2,10 @@ package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.RepairCause;
-import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.machine.StateMachines;
 import io.github.skywalker.paxos.life.StateFault;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
@@ -49,7 +49,7 @@ public final class IntactCheckpoint {
     ALL;
 
     /** Returns how machines with an intact stored state use the checkpoint of an instance. */
-    public static Use by(Applier.MachineSet machines, long instance) {
+    public static Use by(StateMachines machines, long instance) {
       if (machines.leastExecuted() >= instance) {
         return BUILT_IN;
       }

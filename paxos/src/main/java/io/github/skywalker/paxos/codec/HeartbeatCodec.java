@@ -50,7 +50,7 @@ public final class HeartbeatCodec {
             .setSyncedBatch(syncedBatch)
             .setClockJumpMillis(clockJumpMillis)
             .setMasterPriority(beat.masterPriority())
-            .setNamesAllGroups(beat.namesAllGroups())
+            .setNamesAllGroups(beat.changeNumber() != Heartbeats.WITHHELD) // For version 0.6.0.
             .setLinks(write(beat.links()));
     if (!beat.masters().equals(MasterReport.NONE)) {
       out.getMastersBuilder().setLed(beat.masters().led()).addAllTakers(beat.masters().takers());
@@ -245,7 +245,6 @@ public final class HeartbeatCodec {
         marks,
         readAdvances(in),
         in.getMasterPriority(),
-        in.getNamesAllGroups(),
         read(in.getLinks()),
         read(in.getMasters()));
   }

@@ -17,7 +17,6 @@ import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.checkpoint.CheckpointPieces;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.controllers.versions.VersionRaiser;
@@ -219,9 +218,14 @@ public final class LocalControl implements NodeControl {
     if (found == null) {
       return failed(groups.notOpen(group));
     }
-    return file == ClusterControl.LOG_FILE
-        ? logs.read(found, instance, offset, length)
-        : CheckpointPieces.read(found.checkpointing(), loops, instance, file, offset, length);
+    if (file == ClusterControl.LOG_FILE) {
+      return logs.read(found, instance, offset, length);
+    }
+    GroupCheckpointing kept = found.checkpointing();
+    return kept == null
+        ? CompletableFuture.failedFuture(
+            new NodeException(Status.INVALID_NODE, "the node keeps its data in memory only"))
+        : loops.readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
   }
 
   @Override

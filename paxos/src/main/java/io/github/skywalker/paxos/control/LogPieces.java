@@ -77,11 +77,14 @@ final class LogPieces {
   /** Returns an instance that no replica had exceeded when the call began. */
   private static CompletableFuture<Long> lastExecuted(Group group) {
     if (group.life().view().isOutvoted()) { // It serves no barrier.
-      return CompletableFuture.completedFuture(group.applier().reachedUpTo());
+      return CompletableFuture.completedFuture(group.applier().queue().reachedUpTo());
     }
     return group.life().view().isWaiting()
         ? group.failedCommands().lastForBackup()
-        : group.reads().libraryBarrier(null).thenApply(applied -> group.applier().reachedUpTo());
+        : group
+            .reads()
+            .libraryBarrier(null)
+            .thenApply(applied -> group.applier().queue().reachedUpTo());
   }
 
   /** The tables of stopped machines may have been cleared. */

@@ -39,7 +39,7 @@ public final class GroupCalls {
   private GroupCalls(Group group) {
     this.group = group;
     this.feed = group.applier().feed();
-    this.machine = group.applier().machineFeed();
+    this.machine = group.applier().machines().feed();
     if (machine.machineId() == Entry.TOMBSTONE) {
       throw new IllegalArgumentException(
           "group "
@@ -111,7 +111,7 @@ public final class GroupCalls {
 
   private <T> Supplier<T> ifActive(Supplier<T> function) {
     return () -> {
-      if (!group.applier().machineFeed().isActive()) {
+      if (!group.applier().machines().feed().isActive()) {
         throw notActive(group);
       }
       return function.get();

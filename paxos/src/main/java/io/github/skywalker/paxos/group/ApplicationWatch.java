@@ -76,9 +76,10 @@ final class ApplicationWatch {
    * @return whether it must be called again, because the end of a delay has yet to be noticed
    */
   private boolean look() {
-    long blocked = applier.blockedNanos();
+    long blocked = applier.machines().calls().blockedNanos();
     if (blocked > MAX_DELAY_NANOS) {
-      observer.machineBlocked(options.id(), applier.calledMachine(), Duration.ofNanos(blocked));
+      observer.machineBlocked(
+          options.id(), applier.machines().calls().calledMachine(), Duration.ofNanos(blocked));
     }
     blocked = Math.max(blocked, parts.reads().blockedNanos());
     boolean hangs = blocked > LOG_DELAY_NANOS && !applier.isLoading();
@@ -91,7 +92,7 @@ final class ApplicationWatch {
     if (hangs && blocked > HAND_OVER_NANOS && parts.status().leads()) {
       leaveToWorkingMember();
     }
-    if (applier.unappliedBytes() <= options.maxUnappliedBytes()) {
+    if (applier.queue().unappliedBytes() <= options.maxUnappliedBytes()) {
       behindSince = 0;
       isLagLogged = false;
     } else if (behindSince == 0) {
@@ -155,9 +156,9 @@ final class ApplicationWatch {
   }
 
   private Optional<String> blockedFor(long nanos) {
-    long machine = applier.blockedNanos();
+    long machine = applier.machines().calls().blockedNanos();
     if (machine > nanos) {
-      int id = applier.calledMachine();
+      int id = applier.machines().calls().calledMachine();
       return Optional.of("machine " + id + " (" + classOf(id) + ")" + hasNotReturned(machine));
     }
     long read = parts.reads().blockedNanos();
@@ -176,7 +177,7 @@ final class ApplicationWatch {
   }
 
   private String classOf(int machineId) {
-    return applier.machines().stream()
+    return applier.machines().inOrderOfOptions().stream()
         .filter(machine -> machine.machineId() == machineId)
         .map(machine -> machine.getClass().getName())
         .findFirst()

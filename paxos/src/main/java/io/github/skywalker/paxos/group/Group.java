@@ -19,7 +19,6 @@ import io.github.skywalker.paxos.life.LifeEffect;
 import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.life.Situation;
 import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Lanes;
@@ -247,7 +246,7 @@ public final class Group {
 
     @Override
     public long unappliedBytes() {
-      return applier.unappliedBytes();
+      return applier.queue().unappliedBytes();
     }
 
     @Override
@@ -305,9 +304,8 @@ public final class Group {
     return new GroupCopies(parts);
   }
 
-  /** The members, by their roles. */
-  public MemberRoles roles() {
-    return status.roles();
+  public ReplicaStatus status() {
+    return status;
   }
 
   /**
@@ -339,7 +337,7 @@ public final class Group {
         life,
         survey,
         services.peers().comparison(),
-        roles(),
+        status.roles(),
         services.canRepair() ? kept : null);
   }
 

@@ -4,7 +4,7 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
-import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.ApplyQueue;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
@@ -61,7 +61,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   private final ReplicaLog groupLog;
   private final GroupSender sender;
   private final OutcomeHandler outcomeHandler;
-  private final Applier applier;
+  private final ApplyQueue unapplied;
 
   /** Null if no machine stores its own state. */
   private final @Nullable WriteAhead writeAhead;
@@ -129,8 +129,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     this.life = parts.life();
     this.groupLog = parts.log();
     this.outcomeHandler = outcomeHandler;
-    this.applier = parts.applier();
-    this.writeAhead = applier.storesOwnState() ? new WriteAhead(applier) : null;
+    this.unapplied = parts.applier().queue();
+    this.writeAhead = parts.applier().machines().storeOwnState() ? new WriteAhead(unapplied) : null;
     this.checkpoints = parts.checkpoints();
     this.announce = parts.announce();
     this.knownPeers = new KnownPeers(services.peers().events(), this);
@@ -170,8 +170,8 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     outcomeHandler.trustMachines(machinesTrusted);
     outcomes.forEach(outcome -> outcome.to(outcomeHandler));
     outcomeHandler.trustMachines(false);
-    if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
-      applier.setReadableUpTo(replica.chosenUpTo());
+    if (unapplied.limit(replica.state(), options.maxUnappliedBytes())) {
+      unapplied.setReadableUpTo(replica.chosenUpTo());
     }
   }
 
@@ -182,7 +182,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    *     from the log again.
    */
   void replayChosen(long instance, Value value, long maxHeldBytes) {
-    applier.expectValues(replica.state(), maxHeldBytes);
+    unapplied.expectValues(replica.state(), maxHeldBytes);
     replay(replica.replayChosen(instance, value), true);
   }
 
@@ -394,7 +394,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     Ready ready = null;
     knownPeers.beforeStep(event);
     try {
-      applier.expectValues(replica.state(), Long.MAX_VALUE);
+      unapplied.expectValues(replica.state(), Long.MAX_VALUE);
       ready = replica.step(event, clock.nanos());
       carryOut(event, ready, whenSynced);
     } catch (RuntimeException | Error fault) {
@@ -470,7 +470,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     if (checkpoints != null) {
       checkpoints.consider();
     }
-    if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
+    if (unapplied.limit(replica.state(), options.maxUnappliedBytes())) {
       tellReadable();
     }
   }
@@ -569,7 +569,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   /** Lets machines that lag continue with the values that can be read from the log. */
   void tellReadable() {
-    applier.setReadableUpTo(groupLog.readableUpTo(replica.chosenUpTo()));
+    unapplied.setReadableUpTo(groupLog.readableUpTo(replica.chosenUpTo()));
   }
 
   /** The records of a step are on disk: sends the messages that waited for them. Rule D2. */
@@ -582,7 +582,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     }
     if (ready.serial != 0) {
       step(new Event.Synced(ready.serial));
-    } else if (applier.hasBacklog()) {
+    } else if (unapplied.hasBacklog()) {
       tellReadable();
     }
     if (whenSynced != null) {

@@ -167,7 +167,7 @@ public final class GroupOpener {
     replica.onTurn(opened.groupLoop()::grantsChanged);
     if (kept != null) {
       boolean isTrusted = !kept.markers().isLoading() && !kept.markers().isDamaged() && !returns;
-      opened.applier().resumeFeed(isTrusted);
+      opened.applier().machines().resumeFeed(isTrusted);
       resumeOutputs(opened, kept.markers().keptOutputs(), isTrusted);
     }
     long hint = state == null ? 0 : state.hint();
@@ -203,7 +203,7 @@ public final class GroupOpener {
       throws IOException {
     try {
       if (isTrusted) {
-        opened.applier().resumeOutputs(outputs.read());
+        opened.applier().pipeline().resumeOutputs(outputs.read());
       }
     } catch (DamagedException damaged) {
       log.warn(
@@ -314,7 +314,7 @@ public final class GroupOpener {
     }
     // Machines that load a checkpoint again lose their later state.
     boolean isKept =
-        kept != null && !kept.markers().isLoading() && opened.applier().storesOwnState();
+        kept != null && !kept.markers().isLoading() && opened.applier().machines().storeOwnState();
     long applied = isKept ? opened.applier().heldUpTo() : 0;
     String fault = kept == null ? null : restore(store, kept, hint, losses, replica, opened);
     try {
@@ -382,7 +382,7 @@ public final class GroupOpener {
             Math.max(leastCheckpoint, store.cleanedUpTo(group.id())),
             instance ->
                 trusted
-                    ? IntactCheckpoint.Use.by(opened.applier().firstMachines(), instance)
+                    ? IntactCheckpoint.Use.by(opened.applier().machines(), instance)
                     : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     String mark = kept.markers().damagedFile();

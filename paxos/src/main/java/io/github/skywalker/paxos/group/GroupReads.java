@@ -299,7 +299,8 @@ public final class GroupReads {
 
   private synchronized CapturedReads captured() {
     if (captured == null) {
-      captured = new CapturedReads(context, results, queryLane, applier::inOrder, this::answer);
+      captured =
+          new CapturedReads(context, results, queryLane, applier.queue()::inOrder, this::answer);
     }
     return captured;
   }

@@ -207,7 +207,7 @@ public final class GroupShutdown {
    * @return completed when all calls have returned, and all snapshots and digests are closed
    */
   private CompletableFuture<Void> stopMachines() {
-    applier.abandon();
+    applier.queue().abandon();
     return whenUnused(
             () -> {
               if (opensAgain && files != null) {
@@ -221,7 +221,7 @@ public final class GroupShutdown {
   private void releaseResults() {
     try {
       if (!opensAgain) {
-        applier.releaseResults();
+        applier.pipeline().releaseResults();
       }
     } catch (UncheckedIOException unreadable) {
       log.warn(
@@ -249,11 +249,13 @@ public final class GroupShutdown {
         passed
             .thenCompose(nothing -> lane.overtaken())
             .thenCompose(nothing -> applier.captures().allClosed());
-    applier.inOrder(
-        () -> {
-          lastTask.run();
-          passed.complete(null);
-        });
+    applier
+        .queue()
+        .inOrder(
+            () -> {
+              lastTask.run();
+              passed.complete(null);
+            });
     return free;
   }
 
@@ -267,7 +269,7 @@ public final class GroupShutdown {
   /** Stops calling the machines, and does not wait for a call in progress. */
   public void abandonMachines() {
     results.noteStop();
-    applier.abandon();
+    applier.queue().abandon();
     applier.close();
   }
 
@@ -319,7 +321,7 @@ public final class GroupShutdown {
 
   private void endRequests(String why) {
     results.noteStop();
-    applier.abandon();
+    applier.queue().abandon();
     endChanges.run();
     parts.survey().end();
     parts.reads().end(Status.STOPPED, why);

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.MachineCalls;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.life.Life;
 import io.github.skywalker.paxos.life.Setup;
@@ -28,7 +29,7 @@ final class LifeInputs {
             : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,
         hasDisk,
         options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
-        Applier.canDiscard(options.machines()),
+        options.machines().stream().allMatch(MachineCalls::canDiscard),
         options.retryPeriod().toNanos());
   }
 

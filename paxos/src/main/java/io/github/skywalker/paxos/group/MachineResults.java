@@ -204,7 +204,6 @@ final class MachineResults implements ApplyListener {
   /** Passes the results of one value to the callbacks, in one task. */
   private void passOnAnswers() {
     if (!answers.isEmpty()) {
-
       proposals.answerAll(answers);
       expected = answers.size();
       answers = List.of();
@@ -215,7 +214,7 @@ final class MachineResults implements ApplyListener {
   public void failed(long instance, String why, @Nullable Throwable fault) {
     noteFailure(instance, fault);
     if (DamagedStateException.isCauseOf(fault)
-        && applier.get().hasCheckpoints()
+        && applier.get().machines().hasCheckpoints()
         && services.canFetchState(status.view().membership())) {
       life.stepAtOnce(
           new LifeEvent.FaultFound(StateFault.ofCheckpoints(RepairCause.DAMAGED_FILE, why)));
@@ -225,7 +224,7 @@ final class MachineResults implements ApplyListener {
     }
     // Without a state to fetch, new machines begin as at a start. Rule H2.
     if (fault != null && (Captures.concernsState(fault) || ProcessShortage.isCauseOf(fault))) {
-      waitAt(Math.min(instance, applier.get().reachedUpTo()), fault);
+      waitAt(Math.min(instance, applier.get().queue().reachedUpTo()), fault);
     } else if (fault != null && isEphemeral && applier.get().isLoading()) { // Rule G26.
       waitAt(instance, fault);
     } else {

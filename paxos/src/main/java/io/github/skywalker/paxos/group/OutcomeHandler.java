@@ -121,11 +121,13 @@ final class OutcomeHandler implements Outcome.Handler {
     passedUpTo = outcome.instance();
     Value value = outcome.value();
     if (parts.isWitness()) { // Rule W2.
-      applier.add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
+      applier.queue().add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
     } else {
       // Before the value is added: outdated machines must not execute it.
       learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
-      applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
+      applier
+          .queue()
+          .add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
       parts.newMachines().decided(value, outcome.verdicts());
     }
     if (checkpoints != null) {
@@ -162,13 +164,13 @@ final class OutcomeHandler implements Outcome.Handler {
 
   @Override
   public void covered(Outcome.Covered outcome) {
-    applier.covered(outcome.caller());
+    applier.queue().covered(outcome.caller());
   }
 
   @Override
   public void ended(Outcome.Ended outcome) {
     ProposeResult result = ProposeResult.of(outcome.status(), outcome.detail());
-    applier.inOrder(() -> parts.proposals().answer(outcome.caller(), result));
+    applier.queue().inOrder(() -> parts.proposals().answer(outcome.caller(), result));
   }
 
   @Override
@@ -212,7 +214,8 @@ final class OutcomeHandler implements Outcome.Handler {
   private MasterNotices masterNotices() {
     if (masterNotices == null) {
       masterNotices =
-          new MasterNotices(node, task -> applier.inOrder(MASTER_LISTENER, task), callbacks);
+          new MasterNotices(
+              node, task -> applier.queue().inOrder(MASTER_LISTENER, task), callbacks);
     }
     return masterNotices;
   }
@@ -356,7 +359,9 @@ final class OutcomeHandler implements Outcome.Handler {
     if (!parts.life().view().hasTold()) {
       tellHalted(outcome.reason());
     }
-    applier.abandon(); // Values that are not in memory may never become readable in the log.
+    applier
+        .queue()
+        .abandon(); // Values that are not in memory may never become readable in the log.
   }
 
   /**
@@ -386,7 +391,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private <L> void tell(String kind, List<L> listeners, Consumer<L> news) {
     listeners.stream().filter(LibraryCallback.class::isInstance).forEach(news);
     List<L> ofUsers = ofApplication(listeners);
-    applier.inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, ofUsers, news)));
+    applier.queue().inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, ofUsers, news)));
   }
 
   private <L> void tellAll(String kind, List<L> listeners, Consumer<L> news) {

@@ -69,7 +69,7 @@ record Questions(GroupContext context, Applier applier) {
   }
 
   private QueryMachine machineToAsk(OptionalInt machineId) {
-    for (StateMachine machine : applier.machines()) {
+    for (StateMachine machine : applier.machines().inOrderOfOptions()) {
       if (machine instanceof QueryMachine asked
           && (machineId.isEmpty() || machineId.getAsInt() == asked.machineId())) {
         return asked;
@@ -86,7 +86,7 @@ record Questions(GroupContext context, Applier applier) {
 
   private NodeException noSuchMachine(OptionalInt machineId) {
     List<Integer> others =
-        applier.machines().stream()
+        applier.machines().inOrderOfOptions().stream()
             .filter(QueryMachine.class::isInstance)
             .map(StateMachine::machineId)
             .toList();

@@ -3,15 +3,12 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
-import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.LifeView;
-import io.github.skywalker.paxos.peers.MemberRoles;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Version;
 import java.util.Map;
@@ -31,9 +28,9 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final GroupVersions versions;
   private final HeartbeatState heartbeats;
   private final ApplicationWatch watch;
-  private final int node;
+
   private final GroupOptions options;
-  private final Clock clock;
+
   private final Labels labels;
 
   private final LogStore store;
@@ -51,13 +48,13 @@ public final class ReadOnlyGroup implements GroupMembers {
     this.versions = versions;
     this.heartbeats = heartbeats;
     this.watch = watch;
-    this.node = context.node();
+
     this.options = context.options();
-    this.clock = context.clock();
+
     this.labels = context.labels();
 
     this.store = parts.services().resources().storage().log();
-    this.openedAt = clock.nanos();
+    this.openedAt = context.clock().nanos();
     this.deletedAtOpening = store.cleanedUpTo(options.id());
   }
 
@@ -76,9 +73,13 @@ public final class ReadOnlyGroup implements GroupMembers {
     return status.viewForUsers();
   }
 
-  /** The state of the core after its last step, whatever the state of the machines. */
-  public GroupView coreView() {
-    return parts.view();
+  /** The state of the core and of the lease, whatever the state of the machines. */
+  public ReplicaStatus status() {
+    return status;
+  }
+
+  public GroupOptions options() {
+    return options;
   }
 
   /** The state of the replica as a whole. */
@@ -91,19 +92,9 @@ public final class ReadOnlyGroup implements GroupMembers {
     return new GroupCopies(parts).own();
   }
 
-  /** The members, by their roles. */
-  public MemberRoles roles() {
-    return parts.roles();
-  }
-
   /** Whether this replica has no state machines, because it belongs to a witness. */
   public boolean isWitness() {
     return parts.isWitness();
-  }
-
-  /** Whether a call of a machine has not returned for seconds. */
-  public boolean hangs() {
-    return status.hangs();
   }
 
   /** Whether a query from a captured state still runs after its deadline. */
@@ -121,19 +112,9 @@ public final class ReadOnlyGroup implements GroupMembers {
     return view().peers().keySet();
   }
 
-  /** The time after which a request to the group times out. */
-  public long patienceNanos() {
-    return options.proposeTimeout().toNanos();
-  }
-
   /** Whether the group has been open for less than the timeout of a request. */
   public boolean isNew() {
-    return clock.nanos() - openedAt < patienceNanos();
-  }
-
-  /** Whether the group was started on this node. */
-  public boolean takesPart() {
-    return life().hasStarted();
+    return parts.context().clock().nanos() - openedAt < options.proposeTimeout().toNanos();
   }
 
   /** Whether a machine needs the time of the group, which has none yet. */
@@ -209,32 +190,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** Whether this node is the only member. */
   public boolean isSoleMember() {
     Membership membership = membership();
-    return membership.members().size() == 1 && membership.contains(node);
-  }
-
-  /** Whether the group elects a master. */
-  public boolean hasElection() {
-    return options.useMaster();
-  }
-
-  /** Whether the group has fast failover on this node. */
-  public boolean hasFastFailover() {
-    return options.useMaster() && options.fastFailover();
-  }
-
-  /** Whether this node is master, or only waits for the end of its predecessor's lease. Rule F3. */
-  public boolean leads() {
-    return status.leads();
-  }
-
-  /** Whether this node is master, with a live lease. */
-  public boolean isMaster() {
-    return status.isMaster();
-  }
-
-  /** The mastership of this node, while its lease is live. Never that of another node. */
-  public Optional<Master> ownMastership() {
-    return status.ownMastership();
+    return membership.members().size() == 1 && membership.contains(parts.context().node());
   }
 
   /** Whether a checkpoint is being received, or the machines are loading one. */
@@ -250,11 +206,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     GroupCheckpointing checkpointing = parts.checkpointing();
     return new GroupReport(
         options.id(),
-        node,
+        parts.context().node(),
         now.phase(),
         now.membership(),
         now.master(),
-        isMaster(),
+        status.isMaster(),
         now.promised().toString(),
         now.chosenUpTo(),
         parts.applier().appliedUpTo(),

@@ -4,8 +4,8 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.machine.Applier.MachineSet;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.CommandPipeline;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.checkpoint.CheckpointLoader;
@@ -160,7 +160,7 @@ final class RebuildSteps {
       applier.announceDiscard();
     }
     task.withMachines(
-        applier::inOrder,
+        applier.queue()::inOrder,
         () -> {
           applier.discardState(effect.discardsMachines());
           task.lastIfAwaited(context.checkpointLoop(), kept::deleteState);
@@ -212,14 +212,14 @@ final class RebuildSteps {
     task.withMachines(
         this::onOpeningLoop,
         () -> {
-          MachineSet machines = applier.prepare(options.machines());
-          task.run(context.checkpointLoop(), () -> findCheckpoint(task, effect, machines, skips));
+          CommandPipeline next = applier.pipeline().successor(options.machines());
+          task.run(context.checkpointLoop(), () -> findCheckpoint(task, effect, next, skips));
         });
   }
 
   /** Thread: checkpoint loop. */
   private void findCheckpoint(
-      Task task, LifeEffect.StartMachines effect, MachineSet machines, Skips skips)
+      Task task, LifeEffect.StartMachines effect, CommandPipeline next, Skips skips)
       throws IOException {
     if (!life.awaits(task.ticket)) {
       task.done.complete(null);
@@ -232,13 +232,15 @@ final class RebuildSteps {
             skips,
             logBeginsAfter(),
             instance ->
-                isTrusted ? IntactCheckpoint.Use.by(machines, instance) : IntactCheckpoint.Use.ALL,
+                isTrusted
+                    ? IntactCheckpoint.Use.by(next.machines(), instance)
+                    : IntactCheckpoint.Use.ALL,
             services::canFetchState);
     StateFault fault = found == null ? null : found.fault();
     if (fault != null) {
       task.end(new LifeEvent.StateUnusable(task.ticket, fault));
       return;
-    } else if (found == null && !machines.isEmpty() && !isTrusted) {
+    } else if (found == null && next.machines().heldUpTo() > 0 && !isTrusted) {
       throw new IOException(
           "the machines have the state of the former ones, and there is no checkpoint to replace"
               + " it. GroupType.removed must delete the files of the machines");
@@ -247,9 +249,7 @@ final class RebuildSteps {
     }
     task.run(
         context.loop(),
-        () ->
-            restart(
-                task, machines, found == null ? null : found.image(), isTrusted, effect.upTo()));
+        () -> restart(task, next, found == null ? null : found.image(), isTrusted, effect.upTo()));
   }
 
   /** Thread: any. */
@@ -259,7 +259,7 @@ final class RebuildSteps {
   }
 
   private void restart(
-      Task task, MachineSet machines, @Nullable GroupImage image, boolean isTrusted, long upTo)
+      Task task, CommandPipeline next, @Nullable GroupImage image, boolean isTrusted, long upTo)
       throws IOException {
     long last = groupLoop.view().chosenUpTo();
     // A checkpoint of another node that is not installed yet begins this step again.
@@ -288,14 +288,14 @@ final class RebuildSteps {
     services.probe().rebuilt(group);
     LifeEvent done = new LifeEvent.StepDone(task.ticket);
     life.step(done);
-    applier.restart(machines, () -> life.awaits(task.ticket));
-    applier.inOrder(() -> task.done.complete(null));
+    applier.queue().restart(next, () -> life.awaits(task.ticket));
+    applier.queue().inOrder(() -> task.done.complete(null));
     if (image != null) {
       loader.load(image.instance(), state.time(), isTrusted);
     }
     Runnable stopped = () -> {}; // The life learns of the cause in another way.
-    applier.inOrder(() -> applier.whenApplied(upTo, () -> life.post(done), stopped));
-    applier.replay(state, last);
+    applier.queue().inOrder(() -> applier.whenApplied(upTo, () -> life.post(done), stopped));
+    applier.queue().replay(state, last);
     groupLoop.tellReadable();
     outcomes.renewListeners(options);
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The published state of a replica, which all its parts read. The {@link GroupLoop} writes the
  * view, and the {@link ApplicationWatch} whether the machines hang. Thread: any.
  */
-final class ReplicaStatus {
+public final class ReplicaStatus {
   private final Lease lease;
   private final Grants grants;
   private final Clock clock;
@@ -32,7 +32,7 @@ final class ReplicaStatus {
   }
 
   /** The state of the core after its last step. */
-  GroupView view() {
+  public GroupView view() {
     return view;
   }
 
@@ -50,23 +50,23 @@ final class ReplicaStatus {
   }
 
   /** The members, by their roles. */
-  MemberRoles roles() {
+  public MemberRoles roles() {
     return grants.rolesOf(view.membership());
   }
 
   /** Whether this node is master, or only waits for the end of its predecessor's lease. Rule F3. */
-  boolean leads() {
+  public boolean leads() {
     return viewForUsers().leads() && lease.confirmedNanos(clock.nanos()) > 0;
   }
 
   /** The mastership of this node, while its lease is live. Never that of another node. */
-  Optional<Master> ownMastership() {
+  public Optional<Master> ownMastership() {
     GroupView now = viewForUsers();
     return now.leads() && lease.leftNanos(clock.nanos()) > 0 ? now.master() : Optional.empty();
   }
 
   /** Whether this node is master, with a live lease. */
-  boolean isMaster() {
+  public boolean isMaster() {
     return viewForUsers().leads() && lease.leftNanos(clock.nanos()) > 0;
   }
 
@@ -83,7 +83,7 @@ final class ReplicaStatus {
   }
 
   /** Whether a call of a machine has not returned for seconds, unless it loads a checkpoint. */
-  boolean hangs() {
+  public boolean hangs() {
     return hangs;
   }
 

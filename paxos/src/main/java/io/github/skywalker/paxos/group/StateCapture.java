@@ -92,7 +92,7 @@ final class StateCapture {
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
     List<Class<?>> code = new ArrayList<>();
-    for (StateMachine machine : applier.machines()) {
+    for (StateMachine machine : applier.machines().inOrderOfOptions()) {
       code.add(machine.getClass());
     }
     return new StateComparison.Source(

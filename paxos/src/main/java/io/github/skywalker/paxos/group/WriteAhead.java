@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.ApplyQueue;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Write;
 import java.util.ArrayDeque;
@@ -16,7 +16,7 @@ final class WriteAhead {
   /** A step whose records are not synced yet, with the lowest instance that it writes. */
   private record Step(long number, long lowest) {}
 
-  private final Applier applier;
+  private final ApplyQueue queue;
 
   /** The unsynced steps whose instance is lower than those of all later steps. */
   private final ArrayDeque<Step> unsynced = new ArrayDeque<>(0);
@@ -29,8 +29,8 @@ final class WriteAhead {
   private boolean isStalled;
   private long loggedUpTo = Long.MAX_VALUE;
 
-  WriteAhead(Applier applier) {
-    this.applier = applier;
+  WriteAhead(ApplyQueue queue) {
+    this.queue = queue;
   }
 
   /**
@@ -77,7 +77,7 @@ final class WriteAhead {
     }
     if (instance != loggedUpTo) {
       loggedUpTo = instance;
-      applier.setLoggedUpTo(instance);
+      queue.setLoggedUpTo(instance);
     }
   }
 

@@ -6,6 +6,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
@@ -183,9 +184,29 @@ public final class NewMachines {
     contained.addAll(copied);
     CheckpointMachines machines = new CheckpointMachines(contained, unused, unproven);
     return directory -> {
-      RemovedMachines.copy(checkpoints, copied, disk, directory);
+      copyRemoved(checkpoints, copied, disk, directory);
       machines.mark(disk, directory);
     };
+  }
+
+  /**
+   * Copies the states of machines that this node does not have from its newest checkpoint to the
+   * next one. So no state is lost when a release of the application is rolled back and installed
+   * again.
+   */
+  private static void copyRemoved(
+      GroupCheckpoints checkpoints, Set<Integer> machines, Disk disk, Path to) throws IOException {
+    if (machines.isEmpty()) {
+      return;
+    }
+    CheckpointManifest newest = checkpoints.manifest(checkpoints.newest());
+    for (CheckpointManifest.Item file : newest.files()) {
+      for (int machine : machines) {
+        if (file.name().startsWith("machine-" + machine + "/")) {
+          checkpoints.copy(newest.instance(), file, disk, to.resolve(file.name()));
+        }
+      }
+    }
   }
 
   private void prove(Set<Integer> machines) {

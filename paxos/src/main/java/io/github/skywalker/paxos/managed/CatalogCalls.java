@@ -228,7 +228,7 @@ final class CatalogCalls implements Catalog {
               Status.INVALID_NODE,
               "Node " + view.self() + " is not a member of a static group " + id));
     }
-    if (!group.readOnly().hasElection() || !group.forwards()) {
+    if (!group.options().useMaster() || !group.forwards()) {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.CONFLICT,

@@ -220,7 +220,7 @@ final class GroupHandlers {
    */
   private boolean dropsRepairForLog(Group group, int node) {
     boolean mayFreeSpace =
-        resources.writer().lackOfSpace() != null && group.applier().storesOwnState();
+        resources.writer().lackOfSpace() != null && group.applier().machines().storeOwnState();
     return !mayFreeSpace && dropsForLog(node);
   }
 
@@ -242,7 +242,7 @@ final class GroupHandlers {
     boolean stateLacksSpace =
         resources.writer().lackOfSpace() != null
             && resources.storage().log().keepsFree()
-            && group.applier().storesOwnState();
+            && group.applier().machines().storeOwnState();
     boolean drops =
         (stateLacksSpace || (witnessLog.isOverfull() && group.isWitness()))
             && (message instanceof Message.Accept

@@ -321,9 +321,9 @@ final class HeartbeatLoop {
         group.newMachines().told(),
         view.foundersHash(),
         hosting(group, view),
-        group.readOnly().hasFastFailover(),
+        group.options().useMaster() && group.options().fastFailover(),
         group.versions().report(),
-        group.life().view().stopReason() != null || group.readOnly().hangs(),
+        group.life().view().stopReason() != null || group.status().hangs(),
         group.copies().own().condition(),
         group.storedUpTo());
   }
@@ -510,7 +510,9 @@ final class HeartbeatLoop {
 
   /** The witness repeats its request, so the result does not matter. Rule W10. */
   private void withdraw(@Nullable Group group, int witness) {
-    if (group != null && group.view().leads() && group.roles().witnesses().contains(witness)) {
+    if (group != null
+        && group.view().leads()
+        && group.status().roles().witnesses().contains(witness)) {
       group.transferMaster(
           Event.Retire.UNREACHABLE, (ProposeCallback & LibraryCallback) result -> {});
     }

@@ -28,7 +28,7 @@ final class IdleHints {
         group.storedUpTo() < group.view().chosenUpTo()
             && !group.isWitness()
             && group.view().participation() == Participation.VOTES
-            && group.roles().hasWitness();
+            && group.status().roles().hasWitness();
     var unused = isDue ? behind.put(group, Phase.ACTIVE) : behind.remove(group);
   }
 

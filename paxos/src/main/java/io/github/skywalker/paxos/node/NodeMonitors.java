@@ -125,7 +125,7 @@ public final class NodeMonitors {
             ReadOnlyGroup::versionWarning,
             group -> group.life().warning(),
             group -> group.life().dispute().describe(),
-            group -> group.hangs() ? HANGS : null,
+            group -> group.status().hangs() ? HANGS : null,
             witnessLog::warning);
     this.withWarnings =
         changes.subscribe("warnings").withProgress().dependingOn(facts).list(this::hasWarning);

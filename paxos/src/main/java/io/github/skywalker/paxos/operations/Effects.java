@@ -31,7 +31,7 @@ final class Effects {
 
   /* Reports. */
 
-  /** Describes all nodes. It uses their reports, which version 0.2.0 sends too. */
+  /** Describes all nodes. It uses their reports. */
   static CompletableFuture<List<Row>> status(Node node) {
     List<CompletableFuture<Row>> rows = new ArrayList<>();
     IntPredicate isWitness = Witnesses.knownTo(node);

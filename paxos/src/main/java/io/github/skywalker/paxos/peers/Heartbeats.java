@@ -122,8 +122,6 @@ public final class Heartbeats {
    * @param progress the groups that have changed since the last acknowledged number
    * @param advances the other groups whose numbers have changed since then
    * @param masterPriority the priority of the sender as a master
-   * @param namesAllGroups whether the sender tells the state of each open group. Versions up to
-   *     0.2.0 omit groups without values.
    */
   public record Heartbeat(
       long sentNanos,
@@ -131,11 +129,10 @@ public final class Heartbeats {
       List<GroupProgress> progress,
       List<Advance> advances,
       int masterPriority,
-      boolean namesAllGroups,
       LinkReport links,
       MasterReport masters) {
 
-    /** A heartbeat of this version. */
+    /** A heartbeat without advances and reports. */
     public Heartbeat(
         long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
       this(
@@ -144,7 +141,6 @@ public final class Heartbeats {
           progress,
           List.of(),
           masterPriority,
-          true,
           LinkReport.NONE,
           MasterReport.NONE);
     }
@@ -390,8 +386,7 @@ public final class Heartbeats {
 
   private Heartbeat beat(Peer peer, long now) {
     if (peer.manyAt != Grants.NEVER) {
-      return new Heartbeat(
-          now, WITHHELD, List.of(), List.of(), masterPriority, false, links, masters);
+      return new Heartbeat(now, WITHHELD, List.of(), List.of(), masterPriority, links, masters);
     }
     if (peer.refreshAt - now <= 0) {
       peer.acknowledged = 0;
@@ -403,7 +398,7 @@ public final class Heartbeats {
     if (news.size() + advances.size() / ADVANCES_IN_A_REPORT > FEW_GROUPS) {
       peer.manyAt = now;
     }
-    return new Heartbeat(now, upTo, news, advances, masterPriority, true, links, masters);
+    return new Heartbeat(now, upTo, news, advances, masterPriority, links, masters);
   }
 
   /**

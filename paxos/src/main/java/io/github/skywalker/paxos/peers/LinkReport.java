@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of a node's links, as its heartbeats tell it. Rules N1, N2, N4. Versions up to 0.2.0
- * send {@link #NONE}.
+ * The state of a node's links, as its heartbeats tell it. Rules N1, N2, N4.
  *
  * @param reached the peers that answer the node's heartbeats
  * @param cut the peers that ran and did not answer, at present or a short time ago
@@ -15,8 +14,7 @@ import java.util.Set;
  * @param isSlow whether the node's peers have found it slow, at present or a short time ago
  * @param isCatchingUp whether the node has not caught up since its start while no link between
  *     other nodes is cut, or has received large amounts of missing data within a lease
- * @param roundTripMicros the round trips to those reached peers that are measured; positive.
- *     Version 0.3.0 reports none.
+ * @param roundTripMicros the round trips to those reached peers that are measured; positive
  */
 public record LinkReport(
     Set<Integer> reached,

@@ -115,8 +115,8 @@ public final class SimulatedNode {
         proposals.pending(),
         proposals.pendingBytes(),
         open.reads().pending(),
-        open.applier().heldBytes(),
-        open.applier().unappliedBytes());
+        open.applier().queue().heldBytes(),
+        open.applier().queue().unappliedBytes());
   }
 
   /** Returns the bytes that all groups hold. */

@@ -100,7 +100,7 @@ final class CheckpointSchedulerTest {
             new IgnoredResults());
     for (long instance = 1; instance <= executed; instance++) {
       replica.replayChosen(instance, Value.NOOP);
-      applier.add(instance, Value.NOOP, 0, List.of(), Callers.NONE);
+      applier.queue().add(instance, Value.NOOP, 0, List.of(), Callers.NONE);
     }
     kept = GroupCheckpoints.open(disk, directory, GROUP);
     LogCleaner cleaner =

@@ -105,7 +105,6 @@ class MessageCodecTest {
                     2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
             List.of(new Heartbeats.Advance(3, 30, 0), new Heartbeats.Advance(4, 1L << 40, 0)),
             -1,
-            true,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
             new MasterReport(7, Set.of(2, 3)));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));

@@ -22,9 +22,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.WriteBatch;
+import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,9 @@ public final class LevelDbIndex implements SegmentIndex {
 
   /** The maximum number of files that LevelDB keeps open. LevelDB accepts no lower number. */
   private static final int MAX_OPEN_FILES = 74;
+
+  /** The system property that tells the Java port whether to map its files into memory. */
+  private static final String MAPS_FILES = "leveldb.mmap";
 
   /** The maximum number of entries in one write. */
   private static final int MAX_PUT_ENTRIES = 1000;
@@ -150,7 +155,7 @@ public final class LevelDbIndex implements SegmentIndex {
             .maxOpenFiles(MAX_OPEN_FILES)
             .compressionType(CompressionType.NONE);
     requireDescriptors(directory, START_DESCRIPTORS);
-    DB db = LevelDbLibrary.javaPort().open(directory.toFile(), options);
+    DB db = javaPort().open(directory.toFile(), options);
     try {
       suspendCompactions(db);
       useDaemonThread(db);
@@ -408,5 +413,21 @@ public final class LevelDbIndex implements SegmentIndex {
 
   private static byte[] summaryKey(long segment) {
     return ByteBuffer.allocate(1 + Long.BYTES).put(SUMMARY).putLong(segment).array();
+  }
+
+  /**
+   * Returns the Java port. It does not map files into memory, unless this process has used it
+   * before or sets the system property {@code leveldb.mmap}.
+   */
+  private static synchronized DBFactory javaPort() {
+    if (System.getProperty(MAPS_FILES) != null) {
+      return Iq80DBFactory.factory;
+    }
+    System.setProperty(MAPS_FILES, "false");
+    try {
+      return Iq80DBFactory.factory; // The first use of the class reads the property.
+    } finally {
+      System.clearProperty(MAPS_FILES);
+    }
   }
 }

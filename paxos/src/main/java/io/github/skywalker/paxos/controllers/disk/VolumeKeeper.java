@@ -353,7 +353,7 @@ public final class VolumeKeeper {
       space.measureOld();
     }
     Applier applier = group.applier();
-    boolean hasFiles = applier.storesOwnState();
+    boolean hasFiles = applier.machines().storeOwnState();
     return new GroupUsage(
         group.id(),
         new GroupUsage.Checkpoints(
@@ -369,7 +369,7 @@ public final class VolumeKeeper {
             hasFiles,
             withOrders ? space.storedBytes() : CheckpointSpace.rounded(space.storedBytes()),
             withOrders ? space.owedBytes() : CheckpointSpace.rounded(space.owedBytes()),
-            hasFiles && !applier.isStopped() ? applier.unappliedBytes() : 0),
+            hasFiles && !applier.isStopped() ? applier.queue().unappliedBytes() : 0),
         withFreeable ? freeable(space, applier) : GroupUsage.Freeable.UNKNOWN,
         withFreeable ? applier.feed().eventBytes() : 0,
         group.life().view().needsMachines(),

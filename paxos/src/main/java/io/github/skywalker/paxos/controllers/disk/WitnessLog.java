@@ -153,7 +153,7 @@ public final class WitnessLog implements WitnessRetention {
   private Stream<Integer> lackingMembers(ReadOnlyGroup group) {
     return group.deletedUpTo() == 0 || !group.membership().contains(self)
         ? Stream.empty()
-        : group.roles().full().stream().filter(node -> lacks(node, group));
+        : group.status().roles().full().stream().filter(node -> lacks(node, group));
   }
 
   private boolean lacks(int node, ReadOnlyGroup group) {

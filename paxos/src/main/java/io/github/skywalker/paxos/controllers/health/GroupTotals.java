@@ -164,7 +164,7 @@ public final class GroupTotals {
     long unlearned = view.newestKnown() - view.chosenUpTo();
     long unapplied = Math.max(0, view.chosenUpTo() - group.appliedUpTo());
     boolean isLoading = group.isLoadingCheckpoint();
-    boolean isLed = group.isMaster();
+    boolean isLed = group.status().isMaster();
     FeedStatus feed = group.feed(); // After the progress, which shows whether it is final.
     List<Lag> lags = new ArrayList<>();
     feed.consumers()
@@ -183,7 +183,7 @@ public final class GroupTotals {
     LifeView life = group.life();
     return new Share(
         isLed,
-        group.hangs(),
+        group.status().hangs(),
         life.isRebuilding(),
         life.isInDispute(),
         group.checkpointBytes(),

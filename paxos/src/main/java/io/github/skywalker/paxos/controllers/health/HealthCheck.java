@@ -164,7 +164,7 @@ public final class HealthCheck {
     ReadOnlyGroup group = groups.get(id);
     return group != null
         && (group.life().isStopped()
-            || group.hangs()
+            || group.status().hangs()
             || group.mayAwaitVersions()
             || isBehind(group)
             || examine(group, clock.nanos()) != null);
@@ -211,7 +211,7 @@ public final class HealthCheck {
   private SortedSet<Integer> brokenGroups(List<ReadOnlyGroup> examined) {
     SortedSet<Integer> broken = new TreeSet<>();
     for (ReadOnlyGroup group : examined) {
-      if ((group.life().isStopped() || group.hangs()) && isBroken(group)) {
+      if ((group.life().isStopped() || group.status().hangs()) && isBroken(group)) {
         broken.add(group.id());
       }
     }
@@ -248,14 +248,14 @@ public final class HealthCheck {
   /** Whether a group that has halted or hangs on this node is broken everywhere. */
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
-    return group.roles().isFull(self)
-        ? (group.life().isWaiting() || group.hangs() ? others : others.withAllMembers())
+    return group.status().roles().isFull(self)
+        ? (group.life().isWaiting() || group.status().hangs() ? others : others.withAllMembers())
             .shareFault()
         : (others.working() == 0 && others.blockGroup());
   }
 
   private PeerReplicas.Count others(ReadOnlyGroup group) {
-    return peerReplicas.count(group.id(), group.roles());
+    return peerReplicas.count(group.id(), group.status().roles());
   }
 
   /** Whether the problem of a group leaves this node fit. */
@@ -264,7 +264,7 @@ public final class HealthCheck {
       case STOPPED -> isBroken(group) || awaitsPeers(group);
       case REBUILDS -> isBroken(group);
       case NO_MASTER -> others(group).blockGroup();
-      case LAGS -> group.hangs() && isBroken(group);
+      case LAGS -> group.status().hangs() && isBroken(group);
       case REFUSES, DISPUTED -> false;
     };
   }
@@ -450,7 +450,7 @@ public final class HealthCheck {
     LifeView life = group.life();
     // The same fault can outvote each node in some group, so only the vote of such a replica
     // counts.
-    GroupView view = life.isOutvoted() ? group.coreView() : group.view();
+    GroupView view = life.isOutvoted() ? group.status().view() : group.view();
     if (life.isOutvoted() && view.leads()) {
       return null; // It is about to hand over.
     } else if (life.isStopped() && !life.isOutvoted()) {
@@ -469,7 +469,9 @@ public final class HealthCheck {
       return new Finding(Kind.NO_MASTER, reason(group, view, now));
     }
     String cut =
-        group.hasElection() || reachesProposer(view, now) ? null : replicas.cutToMember(group, now);
+        group.options().useMaster() || reachesProposer(view, now)
+            ? null
+            : replicas.cutToMember(group, now);
     if (cut != null) { // The members that hear the proposer refuse another one: Rule L13.
       return new Finding(Kind.NO_MASTER, "this node reaches no proposer of the group, and " + cut);
     }
@@ -503,7 +505,7 @@ public final class HealthCheck {
       return new Finding(Kind.REFUSES, "this witness does not vote: " + view.haltReason());
     }
     if (view.membership().members().isEmpty()
-        || !group.takesPart()
+        || !group.life().hasStarted()
         || missing(group, view, now, false).size() >= blockingNumber(view)) {
       return new Finding(Kind.NO_MASTER, reason(group, view, now));
     }
@@ -558,10 +560,10 @@ public final class HealthCheck {
   }
 
   private boolean isServed(ReadOnlyGroup group, GroupView view, long now) {
-    if (!group.takesPart()) {
+    if (!group.life().hasStarted()) {
       return false;
     }
-    if (!group.hasElection()) {
+    if (!group.options().useMaster()) {
       return missing(group, view, now, false).size() < blockingNumber(view);
     }
     // A node on which the group has halted still renews its grants, and so the lease of the master.
@@ -570,7 +572,7 @@ public final class HealthCheck {
       return false;
     }
     if (view.leads()) {
-      return group.leads();
+      return group.status().leads();
     }
     Ballot master = view.masterBallot();
     boolean isReplaced =
@@ -601,7 +603,7 @@ public final class HealthCheck {
     if (view.membership().members().isEmpty()) {
       return "this node has not learned the members yet";
     }
-    if (!group.takesPart()) {
+    if (!group.life().hasStarted()) {
       return "this node has just started, and waits for the answers of the members";
     }
     List<String> missing = missing(group, view, now, true);
@@ -628,8 +630,8 @@ public final class HealthCheck {
               && hosted.chosenUpTo() > view.chosenUpTo();
         };
     return !group.isWitness()
-        && group.roles().witnesses().stream().anyMatch(isAhead::test)
-        && group.roles().full().stream().noneMatch(isAhead::test);
+        && group.status().roles().witnesses().stream().anyMatch(isAhead::test)
+        && group.status().roles().full().stream().noneMatch(isAhead::test);
   }
 
   /**

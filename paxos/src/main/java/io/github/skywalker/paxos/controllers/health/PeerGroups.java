@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroups {
 
-  private record Contact(
-      int node, int boot, boolean isConnected, boolean isCurrent, boolean isComplete) {}
+  private record Contact(int node, int boot, boolean isConnected, boolean isCurrent) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -39,9 +38,6 @@ public final class PeerGroups {
 
     /** Whether the peer has told all changes of its groups since the present contact began. */
     volatile boolean isCurrent;
-
-    /** Whether a group that is not in {@link #groups} is not open on the peer. */
-    volatile boolean isComplete;
 
     /** Whether its reports are to be dropped when its connection ends. */
     boolean isRemoved;
@@ -177,7 +173,6 @@ public final class PeerGroups {
       }
     }
     if (heartbeat.isCurrent()) {
-      peer.isComplete = heartbeat.namesAllGroups();
       peer.isCurrent = true;
     }
     return named;
@@ -303,9 +298,7 @@ public final class PeerGroups {
   public Object contacts() {
     List<Contact> all = new ArrayList<>();
     peers.forEach(
-        (node, peer) ->
-            all.add(
-                new Contact(node, peer.boot, isConnected(node), peer.isCurrent, peer.isComplete)));
+        (node, peer) -> all.add(new Contact(node, peer.boot, isConnected(node), peer.isCurrent)));
     return all;
   }
 
@@ -344,7 +337,7 @@ public final class PeerGroups {
    */
   public boolean lacks(int node, int group) {
     Peer peer = peers.get(node);
-    return peer != null && peer.isComplete && peer.isCurrent && !peer.groups.containsKey(group);
+    return peer != null && peer.isCurrent && !peer.groups.containsKey(group);
   }
 
   /** Returns whether a peer lacks a group, or has reported that its machines have stopped. */

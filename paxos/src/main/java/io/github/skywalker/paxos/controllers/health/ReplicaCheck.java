@@ -134,7 +134,8 @@ public final class ReplicaCheck {
 
   /** Returns a warning if a group with a witness has only one working full member. */
   private @Nullable String lastFullMember(ReadOnlyGroup group, long now) {
-    List<Integer> working = group.roles().hasWitness() ? workingFullMembers(group, now) : List.of();
+    List<Integer> working =
+        group.status().roles().hasWitness() ? workingFullMembers(group, now) : List.of();
     return working.size() != 1
         ? null
         : "node "
@@ -145,12 +146,12 @@ public final class ReplicaCheck {
 
   /** Returns the members that vote and are no witnesses, and whose machines run. */
   public List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
-    return group.roles().full().stream().filter(node -> works(group, node, now)).toList();
+    return group.status().roles().full().stream().filter(node -> works(group, node, now)).toList();
   }
 
   private boolean works(ReadOnlyGroup group, int node, long now) {
     if (node == self) {
-      return group.life().isActive() && !group.hangs();
+      return group.life().isActive() && !group.status().hangs();
     }
     HostedReplica hosted = peers.find(node, group.id());
     return peers.isConnected(node)
@@ -177,7 +178,7 @@ public final class ReplicaCheck {
     for (Links.Link link : links.get().cut()) {
       int other = link.low() == self ? link.high() : link.low();
       if ((link.low() == self || link.high() == self)
-          && group.roles().isFull(other)
+          && group.status().roles().isFull(other)
           && !grants.hears(other, now)) {
         return describe(link);
       }

@@ -374,7 +374,7 @@ public final class MasterBalancer {
   private boolean leave(long now) {
     SuccessorPlan plan =
         SuccessorPlan.leaving(
-            groups.values().stream().filter(ReadOnlyGroup::hasElection).toList(),
+            groups.values().stream().filter(group -> group.options().useMaster()).toList(),
             others,
             candidates(others),
             links,
@@ -446,7 +446,9 @@ public final class MasterBalancer {
   private StaticMasters withoutAutomaticBalance() {
     StaticMasters masters = new StaticMasters();
     groups.values().stream()
-        .filter(group -> group.hasElection() && !group.isBalanced() && !links.divides(group.view()))
+        .filter(
+            group ->
+                group.options().useMaster() && !group.isBalanced() && !links.divides(group.view()))
         .map(StaticMasters.Entry::of)
         .filter(Objects::nonNull)
         .forEach(entry -> masters.count(entry.group().id(), entry, 1));
@@ -467,7 +469,7 @@ public final class MasterBalancer {
       }
       Ballot last = group.view().masterBallot();
       CompletableFuture<ProposeResult> answer = handOvers.begin(group.id(), next.getValue());
-      moving.add(new Move(group, last, answer, now + group.patienceNanos()));
+      moving.add(new Move(group, last, answer, now + group.options().proposeTimeout().toNanos()));
       lastMoved = group.id();
     }
     return moving.size() - before;

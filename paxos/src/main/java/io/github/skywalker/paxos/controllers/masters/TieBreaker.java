@@ -127,7 +127,9 @@ public final class TieBreaker {
     for (ReadOnlyGroup group : groups) {
       if (!group.isNew() || group.deletedUpTo() > 0) { // The members open a new group in turn.
         List<Integer> able = working.apply(group);
-        group.roles().full().stream().filter(node -> !able.contains(node)).forEach(unable::add);
+        group.status().roles().full().stream()
+            .filter(node -> !able.contains(node))
+            .forEach(unable::add);
       }
     }
     return unable;

@@ -213,7 +213,9 @@ final class Courier {
         .setName(own.getName())
         .setAnswered(answered)
         .setCause(
-            StepCause.newBuilder().setGroup(group.id()).setInstance(group.applier().reachedUpTo()));
+            StepCause.newBuilder()
+                .setGroup(group.id())
+                .setInstance(group.applier().queue().reachedUpTo()));
   }
 
   /** Returns the version that the waiting message with an index requires. Rule U5. */
@@ -285,6 +287,6 @@ final class Courier {
           .setResult(results.get(i));
       steps.add(step.setAnswer(next).build());
     }
-    return GroupCalls.propose(group, group.applier().machineFeed().machineId(), steps);
+    return GroupCalls.propose(group, group.applier().machines().feed().machineId(), steps);
   }
 }

@@ -107,7 +107,7 @@ public final class Couriers {
     Group group = view.local(id);
     return group != null
             && view.catalog().isManaged(id)
-            && group.applier().machineFeed().machineId() != Entry.TOMBSTONE
+            && group.applier().machines().feed().machineId() != Entry.TOMBSTONE
         ? group
         : null;
   }

@@ -31,7 +31,7 @@ public record MessageReceiver(Group group) {
 
   /** Executes the messages that are new, and returns the results of the first ones. */
   public CompletableFuture<MessageAnswer> deliver(MessageCall.Delivery delivery) {
-    MachineFeed machine = group.applier().machineFeed();
+    MachineFeed machine = group.applier().machines().feed();
     boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
     if (hasFeed && !machine.isActiveIn(group.view().versions())) {
       return CompletableFuture.failedFuture(GroupCalls.notActive(group));
@@ -86,7 +86,7 @@ public record MessageReceiver(Group group) {
                   .received()
                   .resultsAfter(
                       delivery.getAnswered(), delivery.getCommandsCount(), MAX_RESULT_BYTES))
-          .setInstance(group.applier().reachedUpTo()) // Read after the results.
+          .setInstance(group.applier().queue().reachedUpTo()) // Read after the results.
           .build();
     } catch (IOException unreadable) {
       throw new NodeException(

@@ -101,7 +101,7 @@ public final class Planner {
 
   public void check(List<Placement.Site> sites, long now) {
     Group own = view.local(Catalog.GROUP);
-    if (own == null || !own.readOnly().leads()) {
+    if (own == null || !own.status().leads()) {
       failed.clear();
       timeouts.clear();
       pins.clear();

@@ -176,8 +176,8 @@ public final class FeedRequests implements WatchedGroups {
         group != null
             && view.serves(row.getId())
             && view.reachesMajority(group)
-            && group.applier().machineFeed().isActive()
-            && group.applier().blockedNanos() < BLOCKED_NANOS;
+            && group.applier().machines().feed().isActive()
+            && group.applier().machines().calls().blockedNanos() < BLOCKED_NANOS;
     int better = serves ? view.leader(row) : view.otherServer(row, 0, (int) watch.getId());
     // Two near members that both refuse must not name each other.
     if (serves || !row.getMembersList().contains(view.self())) {

@@ -8,6 +8,7 @@ import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.SessionReply;
 import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.group.Group;
@@ -17,6 +18,7 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -161,7 +163,7 @@ final class ProposalRequests {
     int next = 0;
     while (next < results.size()) {
       SessionResult first = results.get(next);
-      List<@Nullable Object> outputs = CommonReply.outputs(results, next, sender.maxOutputBytes);
+      List<@Nullable Object> outputs = outputsOfOneReply(results, next, sender.maxOutputBytes);
       SessionReply reply =
           new SessionReply(
               kindOf(first),
@@ -194,5 +196,35 @@ final class ProposalRequests {
       case EXPIRED -> GroupReply.Kind.EXPIRED;
       case EARLY -> GroupReply.Kind.RETRY;
     };
+  }
+
+  /**
+   * Returns the output of the proposal at an index, and those of the following ones that were
+   * executed in the same instance. If there are several, either all are null, or all are small
+   * arrays.
+   */
+  private static List<@Nullable Object> outputsOfOneReply(
+      List<SessionResult> results, int from, int maxOutputBytes) {
+    SessionResult first = results.get(from);
+    long room = Math.min(maxOutputBytes, Runs.MAX_BYTES);
+    int end = from;
+    while (end < results.size()) {
+      SessionResult next = results.get(end);
+      Object output = next.output();
+      room -= output instanceof byte[] bytes ? bytes.length : 0;
+      boolean fits =
+          first.output() == null ? output == null : output instanceof byte[] && room >= 0;
+      if (!fits || next.kind() != SessionResult.Kind.EXECUTED || next.number() != first.number()) {
+        break;
+      }
+      end++;
+    }
+    int count = Math.max(1, end - from);
+    if (first.output() == null) {
+      return Collections.<@Nullable Object>nCopies(count, null);
+    }
+    List<@Nullable Object> outputs = new ArrayList<>(count);
+    results.subList(from, from + count).forEach(result -> outputs.add(result.output()));
+    return outputs;
   }
 }
