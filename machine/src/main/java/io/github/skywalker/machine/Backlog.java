@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -62,9 +63,7 @@ final class Backlog {
 
   /** Adds the next chosen instance. */
   void addInstance(long instance, int valueBytes, Waiting entries) {
-    if (instance != upTo + 1) {
-      throw new IllegalStateException("Instance " + instance + " cannot follow instance " + upTo);
-    }
+    Invariant.check(instance == upTo + 1, "Instance %d cannot follow instance %d", instance, upTo);
     upTo = instance;
     bytes += valueBytes;
     if (entries.callers != Callers.NONE) {

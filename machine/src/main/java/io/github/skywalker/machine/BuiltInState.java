@@ -4,6 +4,7 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -161,10 +162,11 @@ public final class BuiltInState {
    *     because several threads read it.
    */
   public List<Verdict> execute(long instance, Value value) {
-    if (instance != executedUpTo + 1) {
-      throw new IllegalStateException(
-          "Instance " + instance + " cannot be executed after instance " + executedUpTo);
-    }
+    Invariant.check(
+        instance == executedUpTo + 1,
+        "Instance %d cannot be executed after instance %d",
+        instance,
+        executedUpTo);
     executedUpTo = instance;
     switch (value.kind()) {
       case BATCH -> {

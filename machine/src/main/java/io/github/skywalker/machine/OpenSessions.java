@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.RequestRows.Row;
+import io.github.skywalker.util.Invariant;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -145,6 +146,7 @@ final class OpenSessions {
           .put(new Row(new RequestId(++lastTurn, session.id), session.usedAt, session.owner));
       parked().byId.put(new Row(keyOf(session.id), lastTurn, session.lastSequence));
       session.results.park();
+      Invariant.check(parked().byId.size() == parked().byTurn.size(), "A session is parked twice");
     }
     if (hasGrown) { // A map never shrinks.
       recent = inOrderOfUse(recent);

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.util.Invariant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ class ResultQueue {
 
   /** Adds the result of sequence numbers that are higher than all others. */
   final void add(long first, int count, SessionResult result) {
+    Invariant.check(
+        isEmpty() || first >= read(end - 1, SEQUENCE) + read(end - 1, COUNT),
+        "A session stores its results out of order");
     if (end == capacity()) {
       resize();
     }

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayDeque;
@@ -99,6 +100,7 @@ final class AppendQueue {
    */
   @NotInlined
   @Nullable List<LogRecord> take(int maxBytes) {
+    Invariant.check(taken.isEmpty(), "The log begins a batch before the last one has ended");
     Append first = poll();
     if (first == null) {
       return null;

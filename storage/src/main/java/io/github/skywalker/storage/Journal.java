@@ -5,6 +5,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
@@ -378,8 +379,8 @@ public final class Journal implements LogStore {
 
   private Segment roll(int size, boolean frees) throws IOException {
     if (tail != null) {
-      // Everything in it is synced, and the new segment may need its file descriptor.
-      tail.file().close();
+      Invariant.check(!unsynced, "The log leaves a segment that is not synced");
+      tail.file().close(); // The new segment may need its file descriptor.
     }
     SegmentFile file;
     try {
@@ -499,6 +500,8 @@ public final class Journal implements LogStore {
   }
 
   private void retire(Segment segment) {
+    Invariant.check(
+        !unsynced, "The log frees a segment before the copies of its records are synced");
     index.retireOldest();
     Segment[] sealed = index.sealed();
     oldest = sealed.length > 0 ? sealed[0].base() : Objects.requireNonNull(tail).base();

@@ -61,6 +61,7 @@ final class JournalIndex {
   }
 
   synchronized void open(Segment segment) {
+    Invariant.check(open == null, "The log opens a segment before it has sealed the last one");
     open = segment;
   }
 
@@ -226,12 +227,18 @@ final class JournalIndex {
     return sealed;
   }
 
-  /** Removes the oldest segment, which no longer contains a needed record. */
+  /** Removes the oldest segment. */
   synchronized void retireOldest() {
     Invariant.check(
         neededBytes(sealed[0]) == sumOfGroups(sealed[0]),
         "The log has miscounted the needed bytes of its oldest segment");
     int[] ofOldest = sealed[0].groups();
+    for (int group : ofOldest) {
+      RecordPosition state = state(group);
+      Invariant.check(
+          state == null || state.segment() != sealed[0],
+          "The log frees a segment with the newest state record of a group");
+    }
     sealed[0].retire();
     sealed = Arrays.copyOfRange(sealed, 1, sealed.length);
     for (int group : ofOldest) {

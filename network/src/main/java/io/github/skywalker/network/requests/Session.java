@@ -4,6 +4,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,6 +239,9 @@ final class Session<T> {
       if (next.sequence == 0) {
         next.sequence = nextSequence++;
       }
+      long due = answeredUpTo + sent.size() + 1;
+      Invariant.check(
+          next.sequence == due, "A session sends the number %d in place of %d", next.sequence, due);
       run.add(next);
       bytes += next.bytes;
       sent.add(waiting.remove());

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.runtime.LogHandoff;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
@@ -104,6 +105,7 @@ final class ReplicaLog {
       readableUpTo = Math.max(readableUpTo, chosenUpTo);
       stored(hint);
       syncedSteps++;
+      Invariant.check(syncedSteps <= appendedSteps, "The log has completed an append twice");
       then.run(); // Runs last, since the messages that it sends may cause reads of the log.
     }
   }

@@ -127,6 +127,13 @@ public final class Life {
         rebuild == null || hasStarted == (rebuild.step() != Step.DEFERRED) || endReason != null,
         "A rebuild and the start of the replica disagree");
     Invariant.check(claim == null || polls.areRunning(), "A claim has no survey");
+    Invariant.check(!isAt(Step.COMPLETE), "A complete rebuild goes on");
+    Invariant.check(
+        !hasStarted
+            || endReason != null
+            || polls.areRunning()
+            || (wait == null && !isAt(Step.FETCHING)),
+        "A replica needs other replicas, and asks none");
   }
 
   private LifeView snapshot() {

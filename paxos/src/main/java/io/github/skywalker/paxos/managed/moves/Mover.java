@@ -219,6 +219,10 @@ public final class Mover {
         membership.version());
     // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
     boolean force = move.getTo() != 0;
+    Goal goal = goals.get(move.getGroup());
+    Invariant.check(
+        !force || (goal != null && goal.move.equals(move) && goal.reachedOneOf != null),
+        "A move adds a member that has not caught up");
     tasks.runIf(
         group.id(),
         "Changing the members",
@@ -235,6 +239,7 @@ public final class Mover {
     List<Integer> remaining = new ArrayList<>(Members.idsOf(membership));
     remaining.removeAll(leaving);
     remaining.addAll(Members.addedBy(move));
+    Invariant.check(!remaining.isEmpty(), "A move removes all members of a group");
     return group
         .copies()
         .confirm(view.stepOf(move), leaving, remaining, membership.version())
