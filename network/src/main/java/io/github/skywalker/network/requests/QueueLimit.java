@@ -6,33 +6,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the waiting proposals of one sender to one group by the rate of their answers. Rule Q16.
+ * Bounds the waiting proposals to one group by the rate of their answers: those of a sender to a
+ * managed group (Rule Q16), or those of a node to a static group (Rule Q7).
  *
  * <p>The rate shows the capacity of the group only while a queue stands, which means that all
  * answers have waited for long. So nothing is refused after a light load or during an election. The
  * first refusal from a standing queue begins an overload. Then only a short queue is admitted,
  * until the refusals have ended.
  *
- * <p>Not thread-safe.
+ * <p>Not thread-safe, except for {@link #mayRefuse}.
  */
-final class QueueLimit {
+public final class QueueLimit {
   /** The length of a short queue in addition to its answers. It lets groups share a node evenly. */
-  static final int MIN_LENGTH = 4;
-
-  /** The wait in a short queue, for timeouts from one second to ten. */
-  private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int MIN_LENGTH = 4;
 
   /** A queue stands after this many periods. */
   private static final int STANDING_PERIODS = 2;
 
-  /** The part of its timeout that a proposal may be expected to wait, since the rate varies. */
-  private static final double USABLE_TIME = 0.9;
-
   /** The wait in a short queue, and the least length of a period. */
-  private long shortNanos = SHORT_NANOS;
-
-  /** The latest deadline among the waiting proposals. Later proposals have no earlier one. */
-  private long lastDeadline;
+  private long shortNanos;
 
   private long periodStart;
   private long answersInPeriod;
@@ -43,16 +35,22 @@ final class QueueLimit {
   private double earlierRate;
 
   /** The ends of periods since the last short wait. The first one ends a part of a period. */
-  private int endsSinceShortWait;
+  private volatile int endsSinceShortWait;
 
-  private boolean isOverloaded;
+  private volatile boolean isOverloaded;
   private long refusedAt;
 
   /** The refusal for the present period. Cached, since its text is expensive to build. */
   private @Nullable ProposeResult refusal;
 
-  QueueLimit(long now) {
+  public QueueLimit(long shortNanos, long now) {
+    this.shortNanos = shortNanos;
     this.periodStart = now;
+  }
+
+  /** Sets the wait in a short queue. */
+  public void setShortNanos(long nanos) {
+    shortNanos = nanos;
   }
 
   /** Returns the better of the last two rates, so that one pause begins no overload. */
@@ -65,40 +63,50 @@ final class QueueLimit {
   }
 
   /** Whether the group answers this many proposals in a short time, as far as it has shown. */
-  boolean isShort(long waiting) {
+  public boolean isShort(long waiting) {
     double usual = (lastRate + earlierRate) / 2 * shortNanos;
     return waiting < MIN_LENGTH + Math.max(usual, (double) answersInPeriod);
   }
 
-  /** Returns whether a further proposal may wait. If not, the caller calls {@link #refused}. */
-  boolean admits(long waiting, long timeoutNanos, long now) {
-    isOverloaded &= now - refusedAt < 2 * shortNanos;
-    if (isOverloaded) {
-      return isShort(waiting);
-    }
-    return !isStanding()
-        || waiting < MIN_LENGTH + rate() * USABLE_TIME * Math.max(timeoutNanos, lastDeadline - now);
+  /** Whether the group has answered nothing for longer than it takes to begin an overload. */
+  public boolean isSilent(long now) {
+    return now - periodStart > (STANDING_PERIODS + 1) * shortNanos;
   }
 
-  /** Notes a proposal that joins the queue. */
-  void admitted(long waiting, long timeoutNanos, long now) {
-    shortNanos = Math.max(timeoutNanos / 20, Math.min(SHORT_NANOS, timeoutNanos / 2));
-    if (waiting == 0) {
-      endsSinceShortWait = 0;
+  /** Whether {@link #admits} can return false. Thread: any. */
+  public boolean mayRefuse() {
+    return isOverloaded || isStanding();
+  }
+
+  /**
+   * Returns whether a further proposal may wait. If not, the caller calls {@link #refused}.
+   *
+   * @param longestNanos the longest expected wait that begins no overload
+   */
+  public boolean admits(long waiting, long longestNanos, long now) {
+    if (isOverloaded && now - refusedAt >= 2 * shortNanos) {
+      isOverloaded = false;
     }
-    if (waiting == 0 || now + timeoutNanos - lastDeadline > 0) {
-      lastDeadline = now + timeoutNanos;
+    return isOverloaded
+        ? isShort(waiting)
+        : !isStanding() || waiting < MIN_LENGTH + rate() * longestNanos;
+  }
+
+  /** Notes that the queue does not stand: it is empty, or a proposal has waited only briefly. */
+  void flows() {
+    if (endsSinceShortWait != 0) { // Saves a volatile write for most proposals.
+      endsSinceShortWait = 0;
     }
   }
 
   /** Notes a refusal by this limit, or by a bound of count or bytes. */
-  void refused(long now) {
+  public void refused(long now) {
     isOverloaded |= isStanding();
     refusedAt = now;
   }
 
   /** Returns the result of a proposal that {@link #admits} has refused. */
-  ProposeResult refusal(GroupKey group) {
+  public ProposeResult refusal(GroupKey group) {
     if (refusal == null) {
       refusal =
           ProposeResult.of(
@@ -107,7 +115,7 @@ final class QueueLimit {
                   + " answers "
                   + Math.round(rate() * TimeUnit.SECONDS.toNanos(1))
                   + " proposals of this sender per second, and gets more. Propose fewer, or wait"
-                  + " with GroupHandle.awaitRoom");
+                  + " with awaitRoom");
     }
     return refusal;
   }
@@ -117,7 +125,7 @@ final class QueueLimit {
    *
    * @param waitedNanos the wait of the last of them
    */
-  void answered(int count, long waitedNanos, long now) {
+  public void answered(int count, long waitedNanos, long now) {
     answersInPeriod += count;
     if (now - periodStart >= shortNanos) {
       earlierRate = lastRate;
@@ -128,7 +136,7 @@ final class QueueLimit {
       refusal = null;
     }
     if (waitedNanos < shortNanos) {
-      endsSinceShortWait = 0;
+      flows();
     }
   }
 }

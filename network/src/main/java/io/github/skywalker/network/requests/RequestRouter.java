@@ -118,8 +118,7 @@ public final class RequestRouter<T> implements RequestSender {
     this.sweptAt = clock.nanos();
     this.line = bounds.line();
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get(), clock));
-    Arrays.setAll(
-        intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
+    Arrays.setAll(intakes, shard -> new Intake(loop, clock, bounds, shard, this::begin));
   }
 
   private Callbacks callbacksOf(GroupKey group) {
@@ -316,7 +315,7 @@ public final class RequestRouter<T> implements RequestSender {
   }
 
   private void releaseQuery(GroupKey group, int bytes, boolean hasSucceeded) {
-    RoomWaiters waiters = intakeOf(group).release(group, bytes, hasSucceeded);
+    RoomWaiters waiters = intakeOf(group).releaseQuery(group, bytes, hasSucceeded);
     line.advance();
     if (waiters != null) {
       waiters.offerSoon();

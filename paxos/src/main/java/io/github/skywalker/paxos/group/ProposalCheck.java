@@ -7,6 +7,8 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.QueueLimit;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.Quota;
@@ -40,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
  *   <li>The machines lag too far behind: OVERLOADED.
- *   <li>More proposals wait than the group answers in a short time: OVERLOADED ({@link WaitLimit}).
- *       The sender of a session has applied such a rule already.
+ *   <li>More proposals wait than the group answers in a short time: OVERLOADED ({@link
+ *       QueueLimit}). The sender of a session has applied such a rule already.
  *   <li>Too many proposals, or too many bytes, wait in the group or on the node: OVERLOADED.
  * </ol>
  *
@@ -56,6 +58,17 @@ public final class ProposalCheck {
           + " upgrade, run \"skywalker finalize-upgrade\" or call control().finalizeUpgrade when"
           + " all nodes run the new version";
 
+  /** The wait in a short queue, in addition to four round trips to a majority. */
+  static final long SHORT_WAIT_NANOS = 100_000_000;
+
+  /** After a longer wait, a group is busy even if few proposals wait on the node. */
+  static final long SLOW_WAIT_NANOS = 1_000_000_000;
+
+  /** The rate refuses nothing while fewer proposals wait on the node, or in the group. */
+  static final int FREE_ON_NODE = 8192;
+
+  static final int FREE_IN_GROUP = 16;
+
   /** See {@link GroupVersions#refusal}. */
   interface VersionCheck {
     @Nullable String refusal(int machine, int required);
@@ -67,7 +80,7 @@ public final class ProposalCheck {
   }
 
   /** The present state of the replica and its node. */
-  interface Facts extends WaitLimit.Distance {
+  interface Facts {
     /** Returns the state of the group, as its users see it. */
     GroupView viewForUsers();
 
@@ -79,6 +92,9 @@ public final class ProposalCheck {
 
     /** Returns whether new values get a time. */
     boolean canHaveTime();
+
+    /** Returns the time until a majority of the nodes can have answered. */
+    long roundTripNanos();
   }
 
   private final int node;
@@ -94,7 +110,10 @@ public final class ProposalCheck {
   /** The proposals of this group that wait for their result. */
   private final Quota pending;
 
-  private final WaitLimit waitLimit;
+  private final RequestBounds ofNode;
+
+  /** Guarded by `this`. */
+  private final QueueLimit queue;
 
   /** The last membership that contained this node. Saves a search for each proposal. */
   private volatile @Nullable Membership containsNode;
@@ -132,7 +151,8 @@ public final class ProposalCheck {
             options.maxPendingProposals(),
             options.maxPendingBytes(),
             ofNode);
-    this.waitLimit = new WaitLimit(options.id(), ofNode, facts, now);
+    this.ofNode = ofNode;
+    this.queue = new QueueLimit(SHORT_WAIT_NANOS, now);
   }
 
   /**
@@ -157,10 +177,31 @@ public final class ProposalCheck {
    */
   @Nullable ProposeResult accept(int bytes, ProposeOptions how, long nanos) {
     ProposeResult refusal = refusal(bytes, how);
-    if (refusal != null) {
-      return refusal;
+    if (refusal == null && queue.mayRefuse()) {
+      refusal = refusalByRate(nanos);
     }
-    return waitLimit.admits(pending.taken(), nanos) ? takePlace(bytes) : waitLimit.refusal();
+    return refusal != null ? refusal : takePlace(bytes);
+  }
+
+  /** Rule Q7. It does not apply while the group answers nothing, as during an election. */
+  private synchronized @Nullable ProposeResult refusalByRate(long now) {
+    int waiting = pending.taken();
+    if (queue.admits(waiting, 2 * shortWaitNanos(), now)
+        || waiting <= FREE_IN_GROUP
+        || queue.isSilent(now)
+        || ofNode.taken() < FREE_ON_NODE) {
+      return null;
+    }
+    queue.refused(now);
+    return queue.refusal(GroupKey.of(options.id()));
+  }
+
+  private long shortWaitNanos() {
+    return SHORT_WAIT_NANOS + 4 * facts.roundTripNanos();
+  }
+
+  private synchronized boolean isShort(int waiting) {
+    return waiting < FREE_IN_GROUP || queue.isShort(waiting);
   }
 
   /** Like {@link #accept}, for a proposal that its sender has admitted and numbered. Rule Q17. */
@@ -175,8 +216,7 @@ public final class ProposalCheck {
     return !hasManyUnexecuted(facts.viewForUsers())
         && pending.isFarFromBounds(true)
         && (waiting == 0
-            || (waitLimit.isShort(waiting)
-                && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
+            || (isShort(waiting) && facts.unappliedBytes() < options.maxUnappliedBytes() / 2));
   }
 
   /** See {@link Quota#line}. */
@@ -199,9 +239,18 @@ public final class ProposalCheck {
         && view.haltReason() == null;
   }
 
-  /** See {@link WaitLimit#isBusy}. */
+  /**
+   * Returns whether the wait of an answered proposal shows a queue that is too long. A sender
+   * doubles its window until it learns of that, so half of {@link #FREE_ON_NODE} counts as many.
+   * Rule Q17.
+   */
   boolean isBusy(long waitedNanos) {
-    return waitLimit.isBusy(waitedNanos);
+    if (waitedNanos <= SHORT_WAIT_NANOS) {
+      return false;
+    }
+    long queued = waitedNanos - 4 * facts.roundTripNanos();
+    return queued > SLOW_WAIT_NANOS
+        || (queued > SHORT_WAIT_NANOS && ofNode.taken() >= FREE_ON_NODE / 2);
   }
 
   /**
@@ -330,9 +379,10 @@ public final class ProposalCheck {
     return !timedMachines.isEmpty() && !facts.viewForUsers().hasTime();
   }
 
-  /** Counts accepted proposals that are answered. */
-  void answered(int count, long now) {
-    waitLimit.answered(count, now);
+  /** Counts accepted proposals that are answered; the last of them has arrived at {@code since}. */
+  synchronized void answered(int count, long since, long now) {
+    queue.setShortNanos(shortWaitNanos());
+    queue.answered(count, now - since, now);
   }
 
   /** Frees the place of an accepted proposal. */

@@ -471,10 +471,12 @@ public final class Proposals {
     Interrupts interrupts = new Interrupts();
     ResultCounter.Batch counted = results.begin(now);
     int proposals = 0;
+    long since = now;
     for (int i = 0; i < answers.size(); i++) {
       Answer answer = answers.get(i);
       if (answer.caller().callback() instanceof OfLibrary own) {
-        counted.add(answer.result().status(), answer.caller().submittedNanos(), own.proposals);
+        since = answer.caller().submittedNanos();
+        counted.add(answer.result().status(), since, own.proposals);
         proposals += own.proposals;
       } else {
         others = others.isEmpty() ? new ArrayList<>() : others;
@@ -482,7 +484,9 @@ public final class Proposals {
       }
     }
     counted.end();
-    check.answered(proposals, now);
+    if (proposals > 0) {
+      check.answered(proposals, since, now);
+    }
     for (int k = 0; k < answers.size(); k++) {
       Answer answer = answers.get(k);
       Caller caller = answer.caller();
@@ -511,11 +515,13 @@ public final class Proposals {
   private void count(List<Answer> answers) {
     long now = clock.nanos();
     ResultCounter.Batch counted = results.begin(now);
+    long since = now;
     for (Answer answer : answers) {
-      counted.add(answer.result().status(), answer.caller().submittedNanos(), 1);
+      since = answer.caller().submittedNanos();
+      counted.add(answer.result().status(), since, 1);
     }
     counted.end();
-    check.answered(answers.size(), now);
+    check.answered(answers.size(), since, now);
   }
 
   private void callAt(List<Answer> answers, int index, Interrupts interrupts) {

@@ -1,7 +1,12 @@
 package io.github.skywalker.paxos.group;
 
-/** A master that is near its peers, and whose machines do not lag. */
-record Leading(GroupView viewForUsers) implements ProposalCheck.Facts {
+/** A master whose machines do not lag. */
+record Leading(GroupView viewForUsers, long roundTripNanos) implements ProposalCheck.Facts {
+
+  Leading(GroupView viewForUsers) {
+    this(viewForUsers, 0);
+  }
+
   @Override
   public boolean leads() {
     return true;
@@ -15,10 +20,5 @@ record Leading(GroupView viewForUsers) implements ProposalCheck.Facts {
   @Override
   public boolean canHaveTime() {
     return true;
-  }
-
-  @Override
-  public long roundTripNanos() {
-    return 0;
   }
 }

@@ -1,30 +1,21 @@
 package io.github.skywalker.paxos.group;
 
+import static io.github.skywalker.paxos.group.ProposalCheckTest.ALONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.paxos.TestCluster;
-import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.Shortages;
-import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.ThreadLoop;
 import java.lang.ref.WeakReference;
@@ -38,7 +29,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,69 +43,8 @@ final class ProposalsTest {
   private static final RequestBounds OF_NODE =
       new RequestBounds("proposals on this node", 1000, 1 << 20);
 
-  private static final Membership ALONE =
-      Membership.founding(List.of(new Member(1, "127.0.0.1", 7001)));
-
   private static ProposalCheck check(GroupOptions options) {
-    return check(options, OF_NODE);
-  }
-
-  private static ProposalCheck check(GroupOptions options, RequestBounds ofNode) {
-    GroupView view =
-        new GroupView(
-            new Replica(
-                new Replica.Options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
-                Ballot.ZERO,
-                ALONE,
-                new Grants(1, 1, Long.MIN_VALUE),
-                WallClocks.unused(),
-                Shortages.unused(),
-                new ElectionLimit(1)));
-    return new ProposalCheck(
-        1,
-        options,
-        ofNode,
-        new Leading(view),
-        new NewMachines(1, options),
-        (machine, required) -> null,
-        0);
-  }
-
-  /** Rule Q7. */
-  @Test
-  void proposalsThatWouldWaitTooLongAreRefused() {
-    RequestBounds ofNode = new RequestBounds("proposals on this node", 100_000, 1 << 20);
-    Quota ofOthers = new Quota(id -> "proposals in group " + id, 2, 100_000, 0, ofNode);
-    for (int i = 0; i < WaitLimit.FREE_ON_NODE; i++) {
-      assertTrue(ofOthers.take(0));
-    }
-    GroupOptions options =
-        GroupOptions.builder(0).membership(ALONE).machine(new TestCluster.Recorder()).build();
-    AtomicLong now = new AtomicLong();
-    Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-    Proposals proposals =
-        new Proposals(
-            options,
-            check(options, ofNode),
-            now::get,
-            callbacks::add,
-            new ResultCounter(NodeObserver.NONE),
-            () -> {},
-            Labels.NONE);
-    List<ProposeResult> answers = new ArrayList<>();
-    ProposeResult done = new ProposeResult(Status.OK, 1, null, Optional.empty(), "");
-    for (int i = 0; i < 10; i++) { // Ten proposals in each period, of which one is answered.
-      now.addAndGet(100_000_000);
-      for (int each = 0; each < 10; each++) {
-        proposals.propose(new byte[1], ProposeOptions.DEFAULT, answers::add);
-      }
-      proposals.drain().stream().limit(1).forEach(first -> proposals.answer(first.caller(), done));
-      callbacks.forEach(Runnable::run);
-      callbacks.clear();
-    }
-    ProposeResult last = answers.get(answers.size() - 2);
-    assertEquals(Status.OVERLOADED, last.status());
-    assertTrue(last.detail().endsWith(" and more than 16 proposals are waiting"), last.detail());
+    return ProposalCheckTest.check(options, OF_NODE, 0);
   }
 
   @Test

@@ -17,29 +17,32 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule Q9, with the default limits of a client. */
-final class PlacesTest {
+final class IntakeTest {
   private static final int REQUESTS = 1 << 16;
   private static final int BYTES = 64 << 20;
   private static final GroupKey HEALTHY = GroupKey.of("healthy");
 
-  private final Places places = new Places(new RequestBounds("requests", REQUESTS, BYTES, true), 0);
   private long now;
+  private final Intake intake =
+      new Intake(
+          task -> {},
+          () -> now,
+          new RequestBounds("requests", REQUESTS, BYTES, true),
+          0,
+          proposals -> {});
 
   /** Takes places until one is refused, and returns their number. */
   private int fill(GroupKey group, int bytes, Limits ofProposals) {
     int taken = 0;
     byte[] value = new byte[bytes];
-    while (places.admit(proposal(group, value), ofProposals) == null) {
+    while (intake.admit(proposal(group, value), ofProposals) == null) {
       taken++;
     }
     return taken;
   }
 
   private Proposal proposal(GroupKey group, byte[] value) {
-    Proposal proposal =
-        new Proposal(group, value, ProposeOptions.DEFAULT, Duration.ofSeconds(10), result -> {});
-    proposal.admittedAt = now;
-    return proposal;
+    return new Proposal(group, value, ProposeOptions.DEFAULT, Duration.ofSeconds(10), result -> {});
   }
 
   private int fill(GroupKey group, int bytes) {
@@ -64,12 +67,12 @@ final class PlacesTest {
   @Test
   void anyNumberOfStalledGroupsLeavesTheReserveToAGroupThatAnswers() {
     for (int dead = 1; dead <= 1_000; dead++) {
-      assertNull(places.admitQuery(GroupKey.of(dead), 1, now));
+      assertNull(intake.ask(GroupKey.of(dead), 1, () -> {}));
     }
-    assertNull(places.admitQuery(HEALTHY, 1, now));
-    assertNull(places.admitQuery(HEALTHY, 1, now));
-    now += Places.STALL_NANOS;
-    places.releaseQuery(HEALTHY, 1, true, now);
+    assertNull(intake.ask(HEALTHY, 1, () -> {}));
+    assertNull(intake.ask(HEALTHY, 1, () -> {}));
+    now += Intake.STALL_NANOS;
+    intake.releaseQuery(HEALTHY, 1, true);
     for (int dead = 1; dead <= 1_000; dead++) {
       fill(GroupKey.of(dead), 1);
     }
@@ -90,11 +93,11 @@ final class PlacesTest {
   @ValueSource(ints = {1, 100_000, 1_000_000, BYTES / 8})
   void noProposalIsRefusedWhileItsGroupHasRoom(int bytes) {
     byte[] value = new byte[bytes];
-    for (int round = 0; round < 100; round++, now += Places.STALL_NANOS / 10) {
+    for (int round = 0; round < 100; round++, now += Intake.STALL_NANOS / 10) {
       for (int id = 1; id <= 10 * round; id++) {
         GroupKey group = GroupKey.of(id);
-        if (places.hasRoom(group, now)) {
-          assertNull(places.admit(proposal(group, value), Limits.NONE));
+        if (intake.hasRoom(group)) {
+          assertNull(intake.admit(proposal(group, value), Limits.NONE));
         }
       }
     }
@@ -102,26 +105,26 @@ final class PlacesTest {
 
   @Test
   void aGroupWithStalledQueriesHasNoRoomInTheReserve() {
-    assertNull(places.admitQuery(HEALTHY, 1, now));
+    assertNull(intake.ask(HEALTHY, 1, () -> {}));
     fill(GroupKey.of(1), 1);
-    now += Places.STALL_NANOS;
+    now += Intake.STALL_NANOS;
 
-    assertFalse(places.hasRoom(HEALTHY, now));
-    assertFalse(places.dependsOnOthers(HEALTHY, now), "the end of its query brings room");
-    places.releaseQuery(HEALTHY, 1, false, now);
-    assertTrue(places.hasRoom(HEALTHY, now));
+    assertFalse(intake.hasRoom(HEALTHY));
+    assertFalse(intake.dependsOnOthers(HEALTHY), "the end of its query brings room");
+    intake.releaseQuery(HEALTHY, 1, false);
+    assertTrue(intake.hasRoom(HEALTHY));
   }
 
   @Test
   void theBoundsOfAGroupCountItsProposalsOnly() {
-    assertNull(places.admitQuery(HEALTHY, 5_000, now));
+    assertNull(intake.ask(HEALTHY, 5_000, () -> {}));
     assertEquals(100, fill(HEALTHY, 1, new Limits(100, 1_000)));
     assertEquals(10, fill(GroupKey.of(1), 100, new Limits(100, 1_000)));
-    assertNull(places.admitQuery(HEALTHY, 1, now));
+    assertNull(intake.ask(HEALTHY, 1, () -> {}));
 
     Proposal ended = proposal(HEALTHY, new byte[1]);
     ended.end(ProposeResult.of(Status.CANCELLED, ""));
-    assertNull(places.release(List.of(ended), now));
+    assertNull(intake.release(List.of(ended)));
     assertEquals(1, fill(HEALTHY, 1, new Limits(100, 1_000)));
   }
 }
