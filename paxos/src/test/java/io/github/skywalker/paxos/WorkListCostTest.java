@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
@@ -10,6 +11,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -135,6 +138,34 @@ final class WorkListCostTest {
             catalog.namesOf(ManagedCluster.TYPE));
       }
       assertEquals(List.of(), missed);
+    }
+  }
+
+  @Test
+  void theControllersHearOfAWriteOnlyWhenAPeerBeginsToLag() throws IOException {
+    try (ManagedCluster cluster = start();
+        VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+      int group = cluster.catalog(0).createGroup("g", ManagedCluster.TYPE, 3).join();
+      VirtualBed.pass(Duration.ofSeconds(5));
+      int peer = cluster.id(2);
+      cluster.stop(2);
+      VirtualBed.pass(Duration.ofSeconds(10));
+      LongPredicate isHeardAtLag =
+          lag -> {
+            visited.clear();
+            long known = cluster.node(0).report(group).peers().get(peer);
+            while (cluster.node(0).report(group).chosenUpTo() - known < lag) {
+              assertEquals(Status.OK, client.group("g").propose(new byte[1]).join().status());
+              VirtualBed.pass(Duration.ofMillis(10)); // The other member learns the value.
+            }
+            VirtualBed.pass(Duration.ofSeconds(3));
+            assertEquals(0, cluster.node(0).statistics().groups().unavailable());
+            return visited.getOrDefault(group, Set.of()).contains("statistics");
+          };
+
+      boolean unused = isHeardAtLag.test(Replica.NEAR_INSTANCES - 1);
+      assertFalse(isHeardAtLag.test(Replica.NEAR_INSTANCES));
+      assertTrue(isHeardAtLag.test(Replica.NEAR_INSTANCES + 1));
     }
   }
 
