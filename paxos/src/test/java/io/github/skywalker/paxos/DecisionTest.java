@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -120,6 +122,109 @@ final class DecisionTest {
     }
   }
 
+  /**
+   * Like {@link #outvoteThird}, but the log takes a restarted replica to 12, and yields no digest.
+   */
+  private static void outvoteThirdAndEndComparisons(FaultyCounters lab) {
+    outvoteThird(lab);
+    lab.hasDigests = false;
+  }
+
+  private static void restartAndAwait(FaultyCounters lab, int place) throws IOException {
+    lab.restart(place);
+    lab.cluster.node(place).ready().join();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 12", "1, 24"})
+  void aDigestFromBeforeARestartKeepsNoReplica(int restarted, long named) throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThirdAndEndComparisons(lab);
+      restartAndAwait(lab, restarted);
+
+      assertEquals(Status.OK, lab.resolve(2, 0).status());
+      assertEquals(named, lab.read(1));
+      lab.awaitCounts(named, named, named);
+    }
+  }
+
+  @Test
+  void aKeeperThatRestartsBeforeItLearnsOfTheDecisionFetchesTheNamedState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = lab.hook(1);
+      outvoteThirdAndEndComparisons(lab);
+      world.drops =
+          message ->
+              message.getDecision().getRound() > 0
+                  || message.getMachinesAsked().getDispute().getDecision().getRound() > 0
+                  || message.getMachinesTold().getDispute().getDecision().getRound() > 0;
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+
+      lab.hook(1);
+      lab.awaitCounts(24, 24, 24);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aKeeperThatRestartsWithoutACheckpointOfTheNamedStateFetchesIt(int place) throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
+      outvoteThirdAndEndComparisons(lab);
+      lab.uncapturing.add(place);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.awaitCounts(24, 24, 24);
+
+      restartAndAwait(lab, place);
+      assertEquals(24, lab.read(place));
+      lab.awaitCounts(24, 24, 24);
+    }
+  }
+
+  @Test
+  void theOperatorDecidesAgainIfAllKeepersHaveRestartedWithoutACheckpoint() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThirdAndEndComparisons(lab);
+      lab.uncapturing.addAll(List.of(0, 1));
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.restart(0);
+      lab.restart(1);
+      lab.uncapturing.clear();
+      lab.await(0, State.REBUILDING);
+      lab.await(1, State.REBUILDING);
+      Wait.seconds(30).until(() -> lab.report(0).peers().size() == 2);
+
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      assertEquals(List.of(12L, 12L, 12L), List.of(lab.read(0), lab.read(1), lab.read(2)));
+    }
+  }
+
+  @Test
+  void theOnlyKeeperServesAfterARestartWithoutACheckpoint() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      lab.uncapturing.add(2);
+      assertEquals(Status.OK, lab.resolve(2, 2).status());
+      lab.restart(2);
+      lab.uncapturing.clear();
+
+      lab.awaitCounts(12, 12, 12);
+      assertEquals(0, lab.repairs(2));
+    }
+  }
+
+  @Test
+  void aReplicaWithTheNamedDigestKeepsItsState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      assertEquals(Status.OK, lab.resolve(2, 0).status());
+      awaitRepair(lab, 2);
+      restartAndAwait(lab, 1);
+
+      lab.awaitCounts(24, 24, 24);
+      assertEquals(List.of(0L, 0L), List.of(lab.repairs(0), lab.repairs(1)));
+    }
+  }
+
   @Test
   void aNodeWhoseStateWasReplacedCannotBeNamed() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
@@ -192,8 +297,77 @@ final class DecisionTest {
     }
   }
 
+  /** The members have the whole log, or only an earlier checkpoint and the log after it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewMemberServesNothingUntilAMemberCanOfferTheNamedState(boolean isCleaned)
+      throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, isCleaned ? 1 : 1000)) {
+      lab.start(3);
+      lab.cluster.node(3).ready().join();
+      if (isCleaned) {
+        lab.write("x", 5);
+        for (int place = 0; place < 3; place++) {
+          lab.cluster.node(place).control().local().checkpoint(lab.group).join();
+        }
+      }
+      long before = lab.read(0);
+      lab.doubling.addAll(List.of(0, 1));
+      lab.write("x", 12);
+      lab.await(2, State.DISPUTED);
+      lab.doubling.clear();
+      lab.uncapturing.addAll(List.of(0, 1));
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+
+      lab.cluster.catalog(0).setReplicas("g", 4).join();
+      lab.await(3, State.REBUILDING);
+
+      lab.uncapturing.clear();
+      Wait.seconds(90).until(() -> lab.report(3).membership().contains(lab.cluster.id(3)));
+      lab.await(3, State.SERVING);
+      assertEquals(before + 24, lab.read(3));
+    }
+  }
+
+  /** The new node first learns the decision, and then hears only from the witness. */
   @Test
-  void aNewMemberDoesNotExecuteTheLogOfAnOverruledOne() throws IOException {
+  void aNewMemberThatGetsTheLogFromAWitnessFetchesTheNamedState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
+      lab.startWitness(4);
+      lab.cluster.node(4).ready().join();
+      lab.cluster.catalog(0).setReplicas("g", 4).join();
+      Wait.seconds(90).until(() -> lab.report(0).membership().contains(lab.cluster.id(4)));
+      lab.doubling.add(0);
+      lab.write("x", 12);
+      Wait.seconds(30).until(() -> lab.report(0).dispute().isPresent());
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.awaitCounts(24, 24, 24);
+
+      HookedWorld world = new HookedWorld();
+      Set<Integer> offered = new HashSet<>();
+      world.loses = message -> message.getGroup() == lab.group && message.hasPieceWanted();
+      world.drops =
+          message -> {
+            if (message.hasCheckpointOffer()) {
+              offered.add(message.getGroup());
+            }
+            return message.getGroup() == lab.group
+                && message.hasLearned()
+                && !offered.contains(lab.group);
+          };
+      lab.cluster.worlds.put(3, world);
+      lab.start(3);
+      lab.cluster.catalog(0).setReplicas("g", 5).join();
+      lab.await(3, State.REBUILDING);
+
+      world.loses = message -> false;
+      lab.await(3, State.SERVING);
+      assertEquals(24, lab.read(3));
+    }
+  }
+
+  @Test
+  void aNewMemberDoesNotServeTheLogOfAnOverruledOne() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
       lab.start(3);
       lab.cluster.node(3).ready().join();
@@ -203,8 +377,7 @@ final class DecisionTest {
       lab.cluster.stop(2);
 
       lab.cluster.catalog(0).setReplicas("g", 4).join();
-      Wait.seconds(15).until(() -> lab.cluster.node(3).groups().contains(lab.group));
-      Wait.slowly(3, "no values").throughout(() -> lab.report(3).appliedUpTo() == 0);
+      lab.await(3, State.REBUILDING);
 
       lab.start(2);
       Wait.seconds(90).until(() -> lab.report(3).membership().contains(lab.cluster.id(3)));

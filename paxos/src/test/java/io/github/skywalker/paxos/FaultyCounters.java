@@ -40,6 +40,12 @@ final class FaultyCounters implements AutoCloseable {
   /** The places whose machines count each command twice. */
   final Set<Integer> doubling = new HashSet<>();
 
+  /** The places whose machines fail to write a checkpoint. */
+  final Set<Integer> uncapturing = new HashSet<>();
+
+  /** Whether the machines compute digests. A node that lags or is busy leaves them out. */
+  boolean hasDigests = true;
+
   final ManagedCluster cluster;
   final VirtualClient client;
   final int group;
@@ -73,7 +79,7 @@ final class FaultyCounters implements AutoCloseable {
     @Override
     public Optional<StateDigest> stateDigest() {
       byte[] held = query(new byte[0]);
-      return Optional.of(() -> held);
+      return hasDigests ? Optional.of(() -> held) : Optional.empty();
     }
 
     @Override
@@ -84,7 +90,12 @@ final class FaultyCounters implements AutoCloseable {
     @Override
     public StreamWriter captureStream() {
       long held = count;
-      return out -> out.writeLong(held);
+      return out -> {
+        if (uncapturing.contains(place)) {
+          throw new IOException("a bug in the checkpoint");
+        }
+        out.writeLong(held);
+      };
     }
 
     @Override
@@ -151,6 +162,12 @@ final class FaultyCounters implements AutoCloseable {
                           .keptCheckpoints(1)
                           .keptInstances(keptInstances);
                     });
+    cluster.start(place);
+  }
+
+  void startWitness(int place) throws IOException {
+    cluster.witnesses = Set.of(place);
+    cluster.managedOptions = managed -> managed.join(joinAddresses(place));
     cluster.start(place);
   }
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param library the version of the library
  * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
  * @param round see {@link Evidence.Digest#round}
+ * @param generation see {@link Evidence.Digest#generation}
  */
 record NodeDigests(
     int node,
@@ -26,7 +27,8 @@ record NodeDigests(
     String application,
     String library,
     boolean hasLoaded,
-    int round) {
+    int round,
+    long generation) {
 
   NodeDigests {
     digests = Collections.unmodifiableSortedMap(new TreeMap<>(digests));
@@ -42,7 +44,8 @@ record NodeDigests(
         message.getApplication(),
         message.getLibrary(),
         message.getLoadedCheckpoint(),
-        message.getRound());
+        message.getRound(),
+        message.getGeneration());
   }
 
   /** Identifies the code of the machines and of the library. */
@@ -60,7 +63,8 @@ record NodeDigests(
                     HexFormat.of().formatHex(digest.toByteArray()),
                     release(),
                     hasLoaded,
-                    round));
+                    round,
+                    generation));
   }
 
   StateDigests write() {
@@ -70,7 +74,8 @@ record NodeDigests(
             .setApplication(application)
             .setLibrary(library)
             .setLoadedCheckpoint(hasLoaded)
-            .setRound(round);
+            .setRound(round)
+            .setGeneration(generation);
     digests.forEach(
         (machine, digest) ->
             message.addMachines(MachineDigest.newBuilder().setMachine(machine).setDigest(digest)));

@@ -63,6 +63,7 @@ public final class StateComparison {
    * @param members the present members of the group
    * @param hosts the ids of all nodes that are known to host the group
    * @param round see {@link Evidence.Digest#round}
+   * @param generation see {@link Evidence.Digest#generation}
    * @param listener is told each difference at once, and must not block. Rule H8.
    * @param computed is told the own digest of each machine, by its id, and must not block
    */
@@ -70,6 +71,7 @@ public final class StateComparison {
       List<Class<?>> machines,
       boolean hasLoaded,
       int round,
+      long generation,
       Set<Member> members,
       Set<Integer> hosts,
       Consumer<Evidence> listener,
@@ -219,7 +221,8 @@ public final class StateComparison {
             String.join(", ", code),
             Version.CURRENT,
             source.hasLoaded,
-            source.round);
+            source.round,
+            source.generation);
     for (int machine : digests.keySet()) {
       source.computed.accept(machine, own.of(machine).orElseThrow());
     }

@@ -109,9 +109,8 @@ public final class CatchUpServer {
   }
 
   /**
-   * Offers a new replica a checkpoint from after the last decision, because its machines may get
-   * another state from the log than the named one. An overruled replica leaves the request to the
-   * next member. Rule H10.
+   * Offers a new replica a checkpoint from after the last decision. If it got the log, it would
+   * need a rebuild. Rule H10.
    *
    * @return whether the request must not be answered from the log
    */
@@ -124,9 +123,6 @@ public final class CatchUpServer {
         || checkpointing == null
         || group.grants().isWitness(node)) {
       return false;
-    }
-    if (life.dispute().isOverruled()) {
-      return decision.named() == null && !decision.keepers().contains(node);
     }
     if (checkpointing.checkpoints().newest() < Math.max(1, decision.instance())
         || !life.offersState()

@@ -61,7 +61,8 @@ final class DisputeCodec {
           .setValue(each.value())
           .setRelease(each.release())
           .setHasLoaded(each.hasLoaded())
-          .setRound(each.round());
+          .setRound(each.round())
+          .setGeneration(each.generation());
     }
     return compared.build();
   }
@@ -108,7 +109,8 @@ final class DisputeCodec {
                         each.getValue(),
                         each.getRelease(),
                         each.getHasLoaded(),
-                        each.getRound()))
+                        each.getRound(),
+                        each.getGeneration()))
             .toList());
   }
 }

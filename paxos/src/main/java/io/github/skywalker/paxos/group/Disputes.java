@@ -244,6 +244,9 @@ public final class Disputes {
                       + " \"skip-command\""
                   : "Name another node"));
     }
+    if (named.getChosenUpTo() == 0 && named.getAppliedUpTo() == 0) {
+      return result(Status.CONFLICT, "node " + node + " has no state yet. Name another node");
+    }
     DisputeState known = life.view().dispute();
     Predicate<MachinesTold> isPassed =
         each -> each.getFailedAt() > 0 && each.getFailedAt() <= named.getAppliedUpTo();
@@ -267,7 +270,7 @@ public final class Disputes {
     }
     // Without different digests, only an exception speaks against a replica that answers.
     List<Integer> alike =
-        known.isOpen() ? equalTo(node, known) : nodes(answers, each -> !isOverruled(each));
+        known.isOpen() ? equalTo(node, known, answers) : nodes(answers, each -> !isOverruled(each));
     List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
     if (lagBehindAllLogs(keepers, answers)) {
       return cannotCatchUp(node);
@@ -301,13 +304,20 @@ public final class Disputes {
   }
 
   /**
-   * Returns a node and the others with its state. A comparison with a majority remains the evidence
-   * when later ones have none, but a restart or a further fault may have divided that majority.
+   * Returns a node and the others that can show its state. A digest counts only while the machines
+   * that have computed it run. A comparison with a majority remains the evidence when later ones
+   * have none, but a further fault may have divided that majority.
    */
-  private List<Integer> equalTo(int node, DisputeState known) {
-    long from = Objects.requireNonNull(known.evidence()).instance();
+  private List<Integer> equalTo(int node, DisputeState known, Map<Integer, MachinesTold> answers) {
+    Evidence evidence = Objects.requireNonNull(known.evidence());
+    Predicate<Integer> isCurrent =
+        each -> answers.containsKey(each) && evidence.isOf(each, answers.get(each).getGeneration());
+    if (!isCurrent.test(node)) {
+      return List.of(node);
+    }
     return known.keepersWith(node).stream()
-        .filter(each -> !comparison.differ(context.options().id(), node, each, from))
+        .filter(isCurrent)
+        .filter(each -> !comparison.differ(context.options().id(), node, each, evidence.instance()))
         .toList();
   }
 

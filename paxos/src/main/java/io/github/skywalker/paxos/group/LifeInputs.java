@@ -24,6 +24,7 @@ final class LifeInputs {
     return new Setup(
         options.id(),
         context.node(),
+        services.resources().storage().boot(),
         !isManaged || options.id() < Catalog.GROUP
             ? Setup.Origin.PROGRAM
             : options.id() == Catalog.GROUP ? Setup.Origin.LIBRARY : Setup.Origin.TYPE,

@@ -76,6 +76,11 @@ public final class LifeLoop {
     }
   }
 
+  /** See {@link Life#generation}. */
+  synchronized long generation() {
+    return life.generation();
+  }
+
   /** See {@link Life#awaits}. */
   synchronized boolean awaits(long ticket) {
     return life.awaits(ticket);

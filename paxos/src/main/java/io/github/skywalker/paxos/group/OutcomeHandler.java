@@ -125,6 +125,9 @@ final class OutcomeHandler implements Outcome.Handler {
     } else {
       // Before the value is added: outdated machines must not execute it.
       learn(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
+      if (outcome.instance() == 1) {
+        parts.life().step(new LifeEvent.LogBegun());
+      }
       applier
           .queue()
           .add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());

@@ -358,6 +358,7 @@ public final class ReplicaSurvey {
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
         .setFollowsAllDecisions(true)
+        .setGeneration(life.generation())
         .setIsRevocable(present.isRevocable());
 
     MachineFailure failure = present.failure();

@@ -99,6 +99,7 @@ final class StateCapture {
         code,
         hasLoaded,
         decision.round(),
+        life.generation(),
         now.membership().members(),
         hosts,
         found -> life.post(new LifeEvent.Compared(found)),

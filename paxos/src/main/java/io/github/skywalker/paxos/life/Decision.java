@@ -43,6 +43,12 @@ public record Decision(
     return new Decision(round, node, instance, all, passed, named);
   }
 
+  /** Returns this decision without a keeper. */
+  Decision withoutKeeper(int keeper) {
+    List<Integer> others = keepers.stream().filter(each -> each != keeper).toList();
+    return new Decision(round, node, instance, others, passed, named);
+  }
+
   /** Returns whether the named digests are those of an instance. */
   public boolean namesDigestOf(long compared) {
     return named != null && named.instance() == compared;

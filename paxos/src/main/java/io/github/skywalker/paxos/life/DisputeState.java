@@ -86,21 +86,40 @@ public record DisputeState(
    * Adds the knowledge of another replica. A new decision overrules each state that it does not
    * keep, whether or not this replica has seen the dispute. Rule H10.
    *
+   * @param generation see {@link Life#generation}
    * @param isEmpty whether this replica has no state yet
    */
   DisputeState merged(
-      Decision its, @Nullable Evidence found, int self, boolean isEmpty, Skips skips) {
+      Decision its,
+      @Nullable Evidence found,
+      int self,
+      long generation,
+      boolean isEmpty,
+      Skips skips) {
     DisputeState next = this;
     if (its.supersedes(decision)) {
-      boolean keeps = its.keepers().contains(self) || (isEmpty && !isOverruled());
-      next =
-          new DisputeState(
-              its, null, 0, keeps ? Standing.IN_USE : Standing.OVERRULED, Waiters.NONE);
-      if (keeps && !its.keepers().contains(self)) {
+      next = new DisputeState(its, null, 0, Standing.IN_USE, Waiters.NONE);
+      if (isEmpty && !isOverruled()) {
         next = next.with(ofNewState(its));
+      } else if (!isKeptBy(its, self, generation)) {
+        next = next.overruled(self);
       }
     }
     return found == null || decision.supersedes(its) ? next : next.with(found, self, skips);
+  }
+
+  /** A keeper may have restarted since it has answered the deciding node. */
+  private boolean isKeptBy(Decision next, int self, long generation) {
+    boolean hasOtherMachines =
+        evidence != null && evidence.contains(self) && !evidence.isOf(self, generation);
+    return next.keepers().contains(self)
+        && (next.node() == self || !(isOverruled() || hasOtherMachines));
+  }
+
+  /** Notes that this replica cannot show the named state. */
+  DisputeState overruled(int self) {
+    return new DisputeState(
+        decision.withoutKeeper(self), evidence, since, Standing.OVERRULED, waiters);
   }
 
   private DisputeState with(Evidence found, int self, Skips skips) {

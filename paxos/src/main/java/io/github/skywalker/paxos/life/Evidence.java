@@ -27,8 +27,10 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
    * @param release identifies the code of the machines and the library
    * @param hasLoaded whether the machines have loaded a checkpoint since the start of the node
    * @param round the {@link Decision#round} that the replica had carried out
+   * @param generation the {@link Life#generation} of the machines; 0 if it is unknown
    */
-  public record Digest(int node, String value, String release, boolean hasLoaded, int round) {}
+  public record Digest(
+      int node, String value, String release, boolean hasLoaded, int round, long generation) {}
 
   /** Returns whether a majority of the members has one digest, and a node has another. */
   public boolean outvotes(int node) {
@@ -45,6 +47,12 @@ public record Evidence(long instance, int machine, List<Integer> members, List<D
 
   public boolean contains(int node) {
     return digests.stream().anyMatch(each -> each.node == node);
+  }
+
+  /** Returns whether one generation of the machines of a node has computed its digest. */
+  public boolean isOf(int node, long generation) {
+    return generation != 0
+        && digests.stream().anyMatch(each -> each.node == node && each.generation == generation);
   }
 
   /** Returns a node and the others that have its digest. */

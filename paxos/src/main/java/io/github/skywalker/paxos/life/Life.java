@@ -57,6 +57,7 @@ public final class Life {
   private @Nullable Rebuild rebuild;
   private @Nullable MachineFailure failure;
   private long failedAt;
+  private int loads;
   private boolean hasTold;
   private @Nullable String warning;
 
@@ -90,6 +91,14 @@ public final class Life {
 
   public Setup setup() {
     return setup;
+  }
+
+  /**
+   * Returns a number that changes whenever the state changes other than by a command: at a start,
+   * with new machines, and with a checkpoint. Rule H9.
+   */
+  public long generation() {
+    return ((long) setup.boot() << Integer.SIZE) + loads;
   }
 
   /** Returns whether an effect with this ticket is the present step of a rebuild. */
@@ -222,6 +231,12 @@ public final class Life {
       replayUpTo = now.chosenUpTo();
       if (dispute.isOpen()) {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe())));
+      }
+      boolean isOnlySource =
+          dispute.decision().keepers().equals(List.of(setup.node()))
+              || !now.hasSourceFor(setup.node());
+      if (!isEmpty() && !isOnlySource && beginsBeforeDecision()) {
+        setDispute(dispute.overruled(setup.node()));
       }
       if (dispute.isOverruled()) {
         overrule();
@@ -361,7 +376,13 @@ public final class Life {
     }
 
     @Override
+    public void logBegun() {
+      requireNamedState();
+    }
+
+    @Override
     public void installed(long instance) {
+      loads++;
       if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) { // Rule K5.
         repair(StateFault.ofSkippedCheckpoint(instance));
         proceed();
@@ -370,6 +391,7 @@ public final class Life {
       } else {
         stateReceived(instance);
       }
+      requireNamedState();
     }
 
     @Override
@@ -416,8 +438,34 @@ public final class Life {
 
     @Override
     public void disputeLearned(LifeEvent.DisputeLearned event) {
-      boolean isEmpty = now.chosenUpTo() == 0 && now.heldUpTo() == 0;
-      follow(dispute.merged(event.decision(), event.evidence(), setup.node(), isEmpty, skips));
+      boolean isEmpty = isEmpty();
+      follow(
+          dispute.merged(
+              event.decision(), event.evidence(), setup.node(), generation(), isEmpty, skips));
+    }
+
+    private boolean isEmpty() {
+      return now.chosenUpTo() == 0 && now.heldUpTo() == 0;
+    }
+
+    /**
+     * Returns whether machines that begin now would reach the last decision by executing the log,
+     * which may yield another state than the named one. Rule H10.
+     */
+    private boolean beginsBeforeDecision() {
+      return setup.hasCheckpoints()
+          && dispute.standing() == DisputeState.Standing.IN_USE
+          && now.newestCheckpoint() < dispute.decision().instance()
+          && (rebuild == null || !rebuild.isMarked());
+    }
+
+    /** Fetches the named state if the machines of a running replica begin too early. */
+    private void requireNamedState() {
+      if (hasStarted && endReason == null && beginsBeforeDecision()) {
+        setDispute(dispute.overruled(setup.node()));
+        overrule();
+        proceed();
+      }
     }
 
     /** Rules H8 to H10. */
@@ -605,6 +653,9 @@ public final class Life {
       if (hasReplaced) {
         failure = null;
         setDispute(dispute.replaced());
+      }
+      if (rebuild.step() == Step.LOADING) {
+        loads++;
       }
       if (rebuild.step() == Step.LOADING && wait == null) {
         failure = null;

@@ -105,6 +105,14 @@ public sealed interface LifeEvent {
     }
   }
 
+  /** The machines are about to get instance 1 of the log. */
+  record LogBegun() implements LifeEvent {
+    @Override
+    public void to(Handler handler) {
+      handler.logBegun();
+    }
+  }
+
   /** A checkpoint has replaced the executed state of the core, and the machines must load it. */
   record Installed(long instance) implements LifeEvent {
     @Override
@@ -264,6 +272,8 @@ public sealed interface LifeEvent {
     void stateComplete(int node);
 
     void stateReceived(long instance);
+
+    void logBegun();
 
     void installed(long instance);
 

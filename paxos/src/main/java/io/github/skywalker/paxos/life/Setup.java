@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of a replica that never change.
  *
+ * @param boot the boot count of the node
  * @param hasDisk whether the node has a data directory, which each rebuild needs
  * @param hasCheckpoints whether all machines support checkpoints, so that a state can be fetched
  * @param canDiscard whether the present machines can delete the state that they have stored
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record Setup(
     int group,
     int node,
+    int boot,
     Origin origin,
     boolean hasDisk,
     boolean hasCheckpoints,

@@ -128,7 +128,7 @@ final class CheckpointSchedulerTest {
             new CheckpointPins(() -> 0),
             null, // Only a witness uses the hint.
             new Life(
-                    new Setup(0, 1, Setup.Origin.PROGRAM, true, true, true, 1),
+                    new Setup(0, 1, 1, Setup.Origin.PROGRAM, true, true, true, 1),
                     Skips.NONE,
                     DisputeState.NONE)
                 ::view,

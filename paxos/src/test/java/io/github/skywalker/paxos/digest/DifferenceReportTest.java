@@ -115,6 +115,7 @@ final class DifferenceReportTest {
             List.of(getClass()),
             false,
             0,
+            0,
             MEMBERS,
             Set.of(1, 2, 3),
             found -> {

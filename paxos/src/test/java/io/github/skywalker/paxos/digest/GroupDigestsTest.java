@@ -22,7 +22,7 @@ final class GroupDigestsTest {
   private static NodeDigests of(int node, long instance, String state, String version) {
     TreeMap<Integer, ByteString> machines = new TreeMap<>();
     machines.put(1001, ByteString.copyFromUtf8(state));
-    return new NodeDigests(node, instance, machines, version, "0.2.0", false, 0);
+    return new NodeDigests(node, instance, machines, version, "0.2.0", false, 0, 0);
   }
 
   private boolean add(int node, long instance, String state) {

@@ -51,7 +51,8 @@ final class LifeTest {
   private long surveyTicket;
 
   private void open(Origin origin) {
-    life = new Life(new Setup(7, 1, origin, true, true, true, 100), Skips.NONE, DisputeState.NONE);
+    life =
+        new Life(new Setup(7, 1, 1, origin, true, true, true, 100), Skips.NONE, DisputeState.NONE);
   }
 
   private void start(Origin origin) {
@@ -256,7 +257,8 @@ final class LifeTest {
             List.of(1, 2, 3),
             IntStream.range(0, digests.length())
                 .mapToObj(
-                    i -> new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0))
+                    i ->
+                        new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0, 0))
                 .toList()));
   }
 

@@ -262,11 +262,27 @@ final class RebuildsRun {
     requireNoRemoval(writer);
     requireNoRepair(table.hosts);
 
+    awaitComparisonOfAll(writer); // The digests from before the restarts keep no replica.
     decide(cluster.anyOf(right));
     wrong.forEach(victim -> awaitRepair(victim, RepairCause.DIFFERENT_STATE, right.get(0)));
     disturb(wrong.get(0), right.get(0));
     wrong.forEach(this::requireSuspect);
     requireNoRepair(right);
+  }
+
+  private void awaitComparisonOfAll(Host writer) {
+    long before = table.report(writer).chosenUpTo();
+    ClusterControl control = Script.node(writer).control();
+    cluster.await(
+        "a new comparison of all replicas",
+        () -> {
+          write(writer, 1);
+          return cluster
+              .call("the dispute", () -> control.dispute(table.group()))
+              .filter(each -> each.instance() > before)
+              .filter(each -> each.replicas().size() == table.hosts.size())
+              .isPresent();
+        });
   }
 
   /** Two states go wrong, and one of their hosts is down until the other one is repaired. */
