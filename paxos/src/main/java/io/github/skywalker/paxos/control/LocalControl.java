@@ -223,8 +223,7 @@ public final class LocalControl implements NodeControl {
     }
     GroupCheckpointing kept = found.checkpointing();
     return kept == null
-        ? CompletableFuture.failedFuture(
-            new NodeException(Status.INVALID_NODE, "the node keeps its data in memory only"))
+        ? failed("the node keeps its data in memory only")
         : loops.readForBackup(() -> kept.sending().readForBackup(instance, file, offset, length));
   }
 
