@@ -349,12 +349,9 @@ public final class Applier {
       }
       fail(
           instance,
-          "the checkpoint of group "
-              + group
-              + " at instance "
-              + instance
-              + " was not loaded: "
-              + ExceptionText.quote(fault),
+          String.format(
+              "the checkpoint of group %s at instance %s was not loaded: %s",
+              listener.labels().ofGroup(group), instance, ExceptionText.quote(fault)),
           fault);
       return false;
     } finally {

@@ -44,7 +44,7 @@ public interface ApplyListener {
    * applies no further values, unless it is restarted.
    */
   default void machineFailed(MachineFailure failure) {
-    failed(failure.instance(), failure.describe(), failure.thrown());
+    failed(failure.instance(), failure.describe(labels()), failure.thrown());
   }
 
   /** Called when all values up to this instance are applied. */

@@ -58,7 +58,7 @@ public final class CommandPipeline {
     this.feed = machines.feed();
     this.results = results;
     this.sessions = new SessionTable(results);
-    this.versions = new ExecutedVersions(group, all);
+    this.versions = new ExecutedVersions(all);
     this.wakeUps = new WakeUps(machines);
     if (!interruptedBefore) {
       // A machine may have interrupted the thread, which must not affect later calls.

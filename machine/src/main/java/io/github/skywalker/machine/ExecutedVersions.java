@@ -12,14 +12,13 @@ import java.util.List;
  */
 final class ExecutedVersions {
 
-  private final int group;
   private final List<StateMachine> machines;
   private final MachineVersions supported;
   private MachineVersions reached = MachineVersions.NONE;
 
   /** Begins with version 0 for the machines of this node. */
-  ExecutedVersions(int group, List<StateMachine> machines) {
-    this.group = group;
+  ExecutedVersions(List<StateMachine> machines) {
+
     this.machines = machines;
     this.supported = SupportedVersions.of(machines);
   }
@@ -52,9 +51,7 @@ final class ExecutedVersions {
                 + machine
                 + " is too old: it has version "
                 + supported.get(machine)
-                + " on this node, and group "
-                + group
-                + " has reached version "
+                + " on this node, and the group has reached version "
                 + versions.get(machine)
                 + ". Start this node with a release that has that version",
             null);

@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +20,7 @@ final class MachineFailedException extends ExecutionFailedException {
 
   /** Creates the exception for the executions of a call from one position to below another. */
   MachineFailedException(MachineFailure failure, int from, int to) {
-    super(failure.describe(), failure.thrown());
+    super(failure.describe(Labels.NONE), failure.thrown());
     this.failure = failure;
     this.suspects = IntStream.range(from, to).boxed().toList();
   }

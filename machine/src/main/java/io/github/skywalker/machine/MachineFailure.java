@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.FailedCommand.Command;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,11 @@ public record MachineFailure(
   }
 
   /** Names the machine, the group, the problem and the instance. */
-  public String describe() {
+  public String describe(Labels labels) {
     return "machine "
         + machine
         + " of group "
-        + group
+        + labels.ofGroup(group)
         + (thrown == null ? " " + problem : " failed: " + ExceptionText.quote(problem))
         + ", at instance "
         + instance;

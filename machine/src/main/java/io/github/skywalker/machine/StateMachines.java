@@ -46,7 +46,6 @@ public final class StateMachines {
     }
   }
 
-  private final int group;
   private final MachineCalls calls;
   final BooleanSupplier stopped;
 
@@ -70,7 +69,7 @@ public final class StateMachines {
       FeedState feedState,
       Clock clock,
       BooleanSupplier stopped) {
-    this.group = group;
+
     this.calls = new MachineCalls(group, clock);
     this.feed = new MachineFeed(feedState, machines, calls);
     this.stopped = stopped;
@@ -146,11 +145,10 @@ public final class StateMachines {
               + instance
               + " is for machine "
               + id
-              + ", which group "
-              + group
-              + " does not have on this node. Add the machine to the options of the group, and"
-              + " start the node again. To remove a machine for good, propose nothing more to it,"
-              + " take a checkpoint of the group on each node, and then start the nodes without it",
+              + ", which the group does not have on this node. Add the machine to the options of"
+              + " the group, and start the node again. To remove a machine for good, propose"
+              + " nothing more to it, take a checkpoint of the group on each node, and then start"
+              + " the nodes without it",
           null);
     }
     slot.isUsed = true;

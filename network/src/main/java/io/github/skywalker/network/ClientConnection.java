@@ -13,6 +13,7 @@ import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.WireText;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -74,12 +75,20 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
     @Override
     public void reply(GroupReply reply) {
-      replies.add(new OutgoingReply(reply, null, this));
+      replies.add(new OutgoingReply(readable(reply), null, this));
     }
 
     @Override
     public void replyWhenRoom(OutgoingReply reply) {
-      replies.add(new OutgoingReply(reply.message(), reply.output(), reply.onEnd().andThen(this)));
+      replies.add(
+          new OutgoingReply(
+              readable(reply.message()), reply.output(), reply.onEnd().andThen(this)));
+    }
+
+    private GroupReply readable(GroupReply reply) {
+      return readsQuotations || reply.getDetail().isEmpty()
+          ? reply
+          : reply.toBuilder().setDetail(WireText.write(reply.getDetail())).build();
     }
 
     /** Notes that a reply has left the queue. */
@@ -92,6 +101,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   private final Channel channel;
   private final String name;
   private final String certifiedName;
+  private final boolean readsQuotations;
   private final long owner;
   private final Visitors visitors;
   private final Reporter reporter;
@@ -110,6 +120,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
       Channel channel,
       String name,
       String certifiedName,
+      boolean readsQuotations,
       Visitors visitors,
       Reporter reporter,
       Clock clock,
@@ -118,6 +129,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     this.channel = channel;
     this.name = name;
     this.certifiedName = certifiedName;
+    this.readsQuotations = readsQuotations;
     this.owner = ownerOf(channel);
     this.visitors = visitors;
     this.reporter = reporter;
@@ -236,7 +248,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
   void fail(String reason) {
     if (channel.isActive()) {
-      reporter.refused(name, reason);
+      reporter.refused(Party.of(name), reason);
       var unused = channel.close();
     }
   }

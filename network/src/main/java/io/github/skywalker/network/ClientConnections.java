@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.proto.Hello;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.OptionNames;
 import io.netty.channel.Channel;
@@ -67,7 +68,7 @@ final class ClientConnections {
   /**
    * Takes over a connection whose handshake is complete.
    *
-   * @param keepsAlive whether the client has promised to send a request every few seconds
+   * @param hello the greeting of the client
    * @param answer sends the last message of the handshake, on the loop of the connection
    */
   void add(
@@ -75,7 +76,7 @@ final class ClientConnections {
       ChannelHandler greeter,
       String name,
       String certifiedName,
-      boolean keepsAlive,
+      Hello hello,
       Visitors visitors,
       Runnable answer) {
     ClientConnection client =
@@ -83,6 +84,7 @@ final class ClientConnections {
             channel,
             name,
             certifiedName,
+            hello.getReadsQuotations(),
             visitors,
             reporter,
             Clock.SYSTEM,
@@ -103,7 +105,7 @@ final class ClientConnections {
           StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
           StallDetector.watchSending(
               channel, stallMillis, () -> client.fail("it does not read its replies"));
-          if (keepsAlive) {
+          if (hello.getKeepsAlive()) {
             StallDetector.watchInflow(channel, frames, IDLE_FACTOR * stallMillis);
           }
           answer.run();

@@ -67,7 +67,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   }
 
   /** The name of the other end, for the log. */
-  abstract String peerName();
+  abstract Party party();
 
   /**
    * Called when messages can be sent. With TLS, the other end has presented a trusted certificate.
@@ -187,7 +187,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   final void fail(RefusalKind kind, String reason) {
     if (phase != Phase.CLOSED) {
       failing(reason);
-      reporter.refused(peerName(), kind, reason);
+      reporter.refused(party(), kind, reason);
       close();
     }
   }
@@ -196,7 +196,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   final void fail(String reason, Hello lastMessage) {
     if (phase != Phase.CLOSED) {
       phase = Phase.CLOSED;
-      reporter.refused(peerName(), lastMessage.getRefusalKind(), reason);
+      reporter.refused(party(), lastMessage.getRefusalKind(), reason);
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), lastMessage))
           .addListener(ChannelFutureListener.CLOSE);
@@ -247,9 +247,9 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     }
     failing(reason);
     if (reason.contains(Tls.ALERT)) {
-      reporter.refusedBy(peerName(), RefusalKind.OTHER_REASON, reason);
+      reporter.refusedBy(party(), RefusalKind.OTHER_REASON, reason);
     } else {
-      reporter.refused(peerName(), reason);
+      reporter.refused(party(), reason);
     }
   }
 
@@ -281,7 +281,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     } else if (!(cause instanceof java.io.IOException)) {
       log.error(
           "An unexpected error closes a connection. Peer: {}.",
-          reporter.labels.in(peerName()),
+          party().describe(reporter.labels),
           printable(cause));
     }
     close();

@@ -97,10 +97,9 @@ final class Handshake {
   /** Returns the reason to refuse a connecting node; null if there is none. */
   @Nullable String flawOfIntroduction(Hello hello) {
     if (self.member().equals(member(hello)) && hello.getExpectedNode() != self.nodeId()) {
-      return "the connection is for node "
-          + hello.getExpectedNode()
-          + ", which had this address, but this is node "
-          + self.nodeId();
+      return String.format(
+          "the connection is for node %s, which had this address, but this is node %s",
+          labels().ofNode(hello.getExpectedNode()), labels().ofNode(self.nodeId()));
     }
     String flaw = flaw(hello);
     if (flaw == null) {
@@ -108,10 +107,9 @@ final class Handshake {
     }
     if (flaw == null && hello.getExpectedNode() != self.nodeId()) {
       flaw =
-          "the connection is for node "
-              + hello.getExpectedNode()
-              + ", but this is node "
-              + self.member();
+          String.format(
+              "the connection is for node %s, but this is node %s",
+              labels().ofNode(hello.getExpectedNode()), self.member());
     }
     return flaw;
   }
@@ -133,7 +131,7 @@ final class Handshake {
       admission.otherDirectoryExpected(hello.getNodeId());
     }
     return "the connection is for the node "
-        + self.nodeId()
+        + labels().ofNode(self.nodeId())
         + " of another cluster, or for its earlier data directory";
   }
 
@@ -142,11 +140,9 @@ final class Handshake {
     String flaw = flaw(hello);
     if (flaw == null && hello.getNodeId() != expectedNode) {
       flaw =
-          "the connection is for node "
-              + expectedNode
-              + ", but node "
-              + hello.getNodeId()
-              + " answered";
+          String.format(
+              "the connection is for node %s, but node %s answered",
+              labels().ofNode(expectedNode), labels().ofNode(hello.getNodeId()));
     }
     return flaw;
   }

@@ -66,13 +66,14 @@ final class IncomingConnection extends Connection {
   }
 
   @Override
-  String peerName() {
-    if (peer != null) {
-      return "node " + peer.nodeId();
-    }
+  Party party() {
+    return peer != null ? Party.of(peer.nodeId()) : Party.of(withOrigin("a connection"));
+  }
+
+  private String withOrigin(String noun) {
     return channel().remoteAddress() instanceof InetSocketAddress address
-        ? "a connection from " + address.getAddress().getHostAddress()
-        : "a connection";
+        ? noun + " from " + address.getAddress().getHostAddress()
+        : noun;
   }
 
   /** Does nothing, because the other end sends the first message. */
@@ -140,21 +141,15 @@ final class IncomingConnection extends Connection {
             .setTakesRuns(hello.getClient())
             .setRelays(hello.getClient())
             .setKeepsAlive(hello.getClient())
+            .setReadsQuotations(hello.getClient())
             .build();
     if (hello.getClient()) {
       open();
       incomingConnections.ended(this, null);
-      String name = peerName().replace("a connection", "a client");
+      String name = withOrigin("a client");
       // A node without a policy needs the name too, for the nodes to which it relays.
       String certifiedName = flawOfClientCertificate(true) == null ? nameOfClient() : "";
-      clients.add(
-          channel(),
-          this,
-          name,
-          certifiedName,
-          hello.getKeepsAlive(),
-          visitors,
-          () -> send(answer));
+      clients.add(channel(), this, name, certifiedName, hello, visitors, () -> send(answer));
     } else {
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), answer))
@@ -226,7 +221,7 @@ final class IncomingConnection extends Connection {
 
   private void take(Envelope message) {
     if (message.getMessageCase() == Envelope.MessageCase.MESSAGE_NOT_SET) {
-      reporter().refused(peerName(), "it sent a message of an unknown kind");
+      reporter().refused(party(), "it sent a message of an unknown kind");
     } else if (!isClosed()) {
       receiver.received(identity().nodeId(), identity().boot(), message);
     }

@@ -67,7 +67,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     if (greeting.size() + open.size() >= maxConnections) {
       if (greeting.isEmpty()) {
         reporter.refused(
-            "a connection", "the limit of " + maxConnections + " connections is reached");
+            Party.of("a connection"), "the limit of " + maxConnections + " connections is reached");
         var unused = channel.close();
         return;
       }

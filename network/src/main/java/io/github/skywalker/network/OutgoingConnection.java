@@ -57,8 +57,8 @@ final class OutgoingConnection extends Connection {
   }
 
   @Override
-  String peerName() {
-    return "node " + address.nodeId();
+  Party party() {
+    return Party.of(address.nodeId());
   }
 
   @Override
@@ -90,7 +90,7 @@ final class OutgoingConnection extends Connection {
   void greeted(Hello answer) {
     if (!answer.getRefusal().isEmpty()) {
       failing("it refuses this node: " + Reporter.printable(answer.getRefusal()));
-      reporter().refusedBy(peerName(), answer.getRefusalKind(), answer.getRefusal());
+      reporter().refusedBy(party(), answer.getRefusalKind(), answer.getRefusal());
       handshake().refusedBy(address.nodeId(), answer);
       close();
       return;

@@ -172,7 +172,7 @@ final class Peer {
       return;
     }
     if (at == null) {
-      outage.failed(addresses.first(), reporter.labels.in(addresses.failures()), System.nanoTime());
+      outage.failed(addresses.first(), addresses.failures(), System.nanoTime());
     } else if (addresses.isLogged(address) && !address.equals(at)) {
       log.warn(
           "The log contains the address {} for node {}, which does not work: {}. The node is"
@@ -180,7 +180,7 @@ final class Peer {
               + " \"skywalker update-addresses\", or call control().local().updateAddresses.",
           PeerAddresses.show(address),
           reporter.labels.ofNode(nodeId),
-          reporter.labels.in(reason),
+          reason,
           PeerAddresses.show(at));
     }
   }

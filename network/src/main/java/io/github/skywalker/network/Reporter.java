@@ -56,15 +56,15 @@ final class Reporter {
   }
 
   /** Reports that this node refused a peer or its message. */
-  void refused(String peer, String reason) {
+  void refused(Party peer, String reason) {
     refused(peer, RefusalKind.OTHER_REASON, reason);
   }
 
   /** Reports that this node refused a peer. The kind determines the log level. */
-  void refused(String peer, RefusalKind kind, String reason) {
-    once(levelOf(kind), "Refused " + peer + ": " + reason + ".");
+  void refused(Party peer, RefusalKind kind, String reason) {
+    once(levelOf(kind), "Refused " + peer.describe(labels) + ": " + reason + ".");
     refusals.increment();
-    observer.refused(peer, reason);
+    observer.refused(peer.name(), reason);
   }
 
   /** Returns the number of messages that were dropped. */
@@ -78,11 +78,12 @@ final class Reporter {
   }
 
   /** Reports that a peer refused this node. */
-  void refusedBy(String peer, RefusalKind kind, String reason) {
-    String name = Character.toUpperCase(peer.charAt(0)) + peer.substring(1);
+  void refusedBy(Party peer, RefusalKind kind, String reason) {
+    String words = peer.describe(labels);
+    String name = Character.toUpperCase(words.charAt(0)) + words.substring(1);
     String readable = printable(reason);
     once(levelOf(kind), name + " refuses this node: " + readable + ".");
-    observer.refusedBy(peer, readable);
+    observer.refusedBy(peer.name(), readable);
   }
 
   /** Two kinds of refusal occur in healthy clusters: the refused node adapts and connects again. */
@@ -103,11 +104,11 @@ final class Reporter {
       first = logged.put(line, true) == null;
     }
     if (first && level == Level.INFO) {
-      log.info("{}", labels.in(line));
+      log.info("{}", line);
     } else if (first) {
-      log.warn("{}", labels.in(line));
+      log.warn("{}", line);
     } else {
-      log.debug("{} (again)", labels.in(line));
+      log.debug("{} (again)", line);
     }
   }
 

@@ -258,7 +258,7 @@ final class Tls implements AutoCloseable {
     return flaw(
         channel,
         uri -> uri.equals(own) || (isManaged && uri.equals(TlsOptions.nodeUri(clusterName))),
-        "node " + node);
+        "node " + reporter.labels.ofNode(node));
   }
 
   /** Like {@link #flaw}, for any node of the cluster. */

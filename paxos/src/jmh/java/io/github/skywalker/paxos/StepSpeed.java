@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -86,7 +87,8 @@ public class StepSpeed {
               new Grants(id, 1, Long.MIN_VALUE),
               WallClocks.unused(),
               Shortages.unused(),
-              new ElectionLimit(1)));
+              new ElectionLimit(1),
+              Labels.NONE));
     }
     Event.Proposal proposal =
         new Event.Proposal(CALLER, MACHINE, 0, new byte[VALUE_BYTES], FAR_NANOS, FAR_NANOS);

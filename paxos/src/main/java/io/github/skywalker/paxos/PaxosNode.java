@@ -381,7 +381,8 @@ public final class PaxosNode implements Node {
     Group found = groups.get(group);
     boolean isClosed = groups.isClosed();
     if (isClosed || found == null) {
-      ProposeResult refusal = ProposalCheck.notOpen(options.self().nodeId(), group, isClosed);
+      ProposeResult refusal =
+          ProposalCheck.notOpen(options.self().nodeId(), group, isClosed, resources.labels());
       nodeGroups.services.results().refused(refusal);
       callback.done(refusal);
     } else {
@@ -531,7 +532,7 @@ public final class PaxosNode implements Node {
 
   @Override
   public ClusterControl control() {
-    return GuardedControl.of(control, resources.loops().callbacks(), resources.labels());
+    return GuardedControl.of(control, resources.loops().callbacks());
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

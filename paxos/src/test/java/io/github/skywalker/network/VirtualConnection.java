@@ -80,7 +80,7 @@ final class VirtualConnection {
     }
     if (!answer.getRefusal().isEmpty()) {
       caller.reporter.refusedBy(
-          "node " + address.nodeId(), answer.getRefusalKind(), answer.getRefusal());
+          Party.of(address.nodeId()), answer.getRefusalKind(), answer.getRefusal());
       caller.handshake.refusedBy(address.nodeId(), answer);
       fail("it refuses this node: " + answer.getRefusal());
       return;
@@ -90,7 +90,7 @@ final class VirtualConnection {
 
   private void open(Hello answer, Verdict verdict) {
     if (!verdict.isAdmitted()) {
-      caller.reporter.refused("node " + address.nodeId(), verdict.kind(), verdict.reason());
+      caller.reporter.refused(Party.of(address.nodeId()), verdict.kind(), verdict.reason());
       fail(verdict.reason());
     } else if (!hasCallerClosed) {
       calledIdentity = Handshake.identity(answer);
@@ -143,15 +143,15 @@ final class VirtualConnection {
       // As at a socket, a caller has no id until its introduction has passed.
       answer(
           hello,
-          "a connection from " + hello.getHost(),
+          Party.of("a connection from " + hello.getHost()),
           Verdict.refused(RefusalKind.OTHER_REASON, flaw));
     } else {
       there.handshake.admit(
-          hello, there::execute, verdict -> answer(hello, "node " + hello.getNodeId(), verdict));
+          hello, there::execute, verdict -> answer(hello, Party.of(hello.getNodeId()), verdict));
     }
   }
 
-  private void answer(Hello hello, String name, Verdict verdict) {
+  private void answer(Hello hello, Party name, Verdict verdict) {
     if (hasCalledClosed) {
       return;
     }

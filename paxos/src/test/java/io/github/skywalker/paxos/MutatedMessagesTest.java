@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Mutator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -134,7 +135,8 @@ class MutatedMessagesTest {
             new Grants(SELF, 1, Long.MIN_VALUE),
             WallClocks.unused(),
             Shortages.unused(),
-            new ElectionLimit(1));
+            new ElectionLimit(1),
+            Labels.NONE);
     if (role == 0) {
       return replica;
     }

@@ -5,9 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of managed groups and the addresses of managed nodes. A node passes {@link #ofGroup}
- * and {@link #ofNode} to its log lines. The core, the stored files and other nodes know only the
- * numbers, so their sentences pass through {@link #in} where they leave the library. Thread: any.
+ * The names of managed groups and the addresses of managed nodes. A sentence gets them where it is
+ * written, from {@link #ofGroup} and {@link #ofNode}. Thread: any.
  */
 public interface Labels {
 
@@ -21,18 +20,10 @@ public interface Labels {
   String CATALOG_NAME = "(catalog)";
 
   /** Knows no group and no node. */
-  Labels NONE =
-      new Labels() {
-        @Override
-        public @Nullable String group(int id) {
-          return null;
-        }
+  Labels NONE = id -> null;
 
-        @Override
-        public String in(String text) {
-          return text;
-        }
-      };
+  /** The most groups that {@link #ofGroups} names. */
+  int MAX_NAMES = 10;
 
   /** Returns the name of a group, which is empty for the catalog; null if it is unknown. */
   @Nullable String group(int id);
@@ -61,13 +52,21 @@ public interface Labels {
     return ids.stream().map(this::ofNode).toList();
   }
 
-  /**
-   * Returns a text with names and addresses in place of the numbers that the cluster has chosen.
-   * The number of a group must follow the word "group" or "groups", or the name of an operation,
-   * because instances and sizes have such numbers too.
-   */
-  default String in(String text) {
-    return new Labeling(this, text).result();
+  /** Returns a subject such as {@code groups "a", "b"}; null if the first groups have no names. */
+  default @Nullable String ofGroups(Collection<Integer> ids) {
+    List<Integer> first = ids.stream().limit(MAX_NAMES).toList();
+    int others = ids.size() - first.size();
+    return first.stream().allMatch(id -> id < CATALOG || group(id) == null)
+        ? null
+        : (ids.size() == 1 ? "group " : "groups ")
+            + String.join(", ", first.stream().map(this::ofGroup).toList())
+            + (others == 0 ? "" : " and " + others + " more");
+  }
+
+  /** Returns a group as the argument of a command. */
+  default String asArgument(int id) {
+    String name = id < CATALOG ? null : group(id);
+    return name == null ? Integer.toString(id) : argument(name, id);
   }
 
   /** Returns a name in the form of an argument, or the id if a shell would need quotes. */

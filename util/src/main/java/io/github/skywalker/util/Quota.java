@@ -2,8 +2,6 @@ package io.github.skywalker.util;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
 
 /**
  * Bounds the requests that wait for an answer, in count and bytes (Rule Q1). Requests above the
@@ -18,8 +16,6 @@ public final class Quota {
   private static final AtomicLongFieldUpdater<Quota> TAKEN_BYTES =
       AtomicLongFieldUpdater.newUpdater(Quota.class, "takenBytes");
 
-  private final IntFunction<String> what;
-  private final int group;
   private final RequestBounds within;
   private final int shard;
   private volatile int taken;
@@ -30,25 +26,17 @@ public final class Quota {
   /**
    * Creates a quota of which nothing is taken.
    *
-   * @param what describes the requests of the group, for refusals
    * @param most the greatest count
    * @param mostBytes the greatest size; 0 for requests without bytes
    * @param within the bounds of all groups, from which each request is taken, too
    */
-  public Quota(
-      IntFunction<String> what, int group, int most, long mostBytes, RequestBounds within) {
-    this(what, group, ShardedLimit.shardOf(group), within);
+  public Quota(int group, int most, long mostBytes, RequestBounds within) {
+    this(ShardedLimit.shardOf(group), within);
     setBounds(most, mostBytes);
   }
 
   /** Creates a quota that has only the bounds of all groups, until {@link #setBounds}. */
-  public Quota(Supplier<String> what, int shard, RequestBounds within) {
-    this(none -> what.get(), 0, shard, within);
-  }
-
-  private Quota(IntFunction<String> what, int group, int shard, RequestBounds within) {
-    this.what = what;
-    this.group = group;
+  public Quota(int shard, RequestBounds within) {
     this.shard = shard;
     this.within = within;
     this.most = Integer.MAX_VALUE;
@@ -137,11 +125,9 @@ public final class Quota {
     return takenBytes;
   }
 
-  /** Describes the present use and the bounds, for a request that was refused. */
-  public String refusal() {
-    return describe(what.apply(group), taken(), takenBytes(), most, mostBytes)
-        + "; "
-        + within.refusal();
+  /** Describes the present use and the bounds, for a refusal. {@code what} names the requests. */
+  public String refusal(String what) {
+    return describe(what, taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
   }
 
   static String describe(String what, int taken, long bytes, long most, long mostBytes) {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /**
  * Converts a quotation of {@link ExceptionText} from and to the form {@code [[class: message]]},
  * with a tab behind the opening brackets. Nodes of version 0.6.0 send that form, and clients of
- * version 0.5.0 hide only such messages.
+ * version 0.5.0 hide only such messages. It is not used between later versions.
  */
 public final class WireText {
 

@@ -2,9 +2,12 @@ package io.github.skywalker.util;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +46,8 @@ final class LabelsTest {
           run "resolve-dispute 1000001 726112296" | run "resolve-dispute a db1:7001"
           """)
   void numbersBecomeLabels(String text, String labeled) {
-    assertEquals(labeled, LABELS.in(text));
-    assertEquals(labeled, LABELS.in(labeled));
+    assertEquals(labeled, Labeling.apply(LABELS, text));
+    assertEquals(labeled, Labeling.apply(LABELS, labeled));
   }
 
   @Test
@@ -57,8 +60,9 @@ final class LabelsTest {
             "node 726112296=db1:7001",
             "/data/726112296/group 1000001/state",
             "group 10000010000000000000 and groups 1000002-1000001",
-            "see \"failed-command 1000002\"")) {
-      assertEquals(text, LABELS.in(text));
+            "see \"failed-command 1000002\"",
+            "at 09:05, 007 bytes")) {
+      assertEquals(text, Labeling.apply(LABELS, text));
     }
   }
 
@@ -66,10 +70,29 @@ final class LabelsTest {
   void theMessageOfAnExceptionStaysAsItIsAndCanBeHidden() {
     String quoted = ExceptionText.quote(new Error("group 1000001 has a secret"));
 
-    String text = LABELS.in("group 1000001: " + quoted + " on node 726112296");
+    String text = Labeling.apply(LABELS, "group 1000001: " + quoted + " on node 726112296");
 
     assertEquals("group \"a\": " + quoted + " on node db1:7001", text);
     assertFalse(ExceptionText.withoutMessages(text).contains("secret"));
+  }
+
+  @Test
+  void aSubjectNamesTheFirstGroups() {
+    assertEquals("group \"a\"", LABELS.ofGroups(List.of(1_000_001)));
+    assertEquals("groups 7, (catalog)", LABELS.ofGroups(List.of(7, 1_000_000)));
+    assertTrue(
+        LABELS
+            .ofGroups(IntStream.range(1_000_001, 1_000_101).boxed().toList())
+            .endsWith(", 1000010 and 90 more"));
+    assertNull(LABELS.ofGroups(List.of(7, 1_000_009)));
+    assertNull(LABELS.ofGroups(List.of()));
+  }
+
+  @Test
+  void aLongListNeedsNoStack() {
+    String text = "groups 1000001" + ", 1000001".repeat(50_000);
+
+    assertEquals(text.replace("1000001", "\"a\""), Labeling.apply(LABELS, text));
   }
 
   @Test

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 final class QuotaTest {
 
   private final RequestBounds ofNode = new RequestBounds("proposals on this node", 3, 50);
-  private final Quota first = new Quota(id -> "proposals in group " + id, 1, 2, 40, ofNode);
-  private final Quota second = new Quota(id -> "proposals in group " + id, 2, 2, 40, ofNode);
+  private final Quota first = new Quota(1, 2, 40, ofNode);
+  private final Quota second = new Quota(2, 2, 40, ofNode);
 
   @Test
   void aRefusalOfTheGroupTakesNothingFromTheNode() {
@@ -38,14 +38,14 @@ final class QuotaTest {
   void groupsThatTakeAllTheyCanLeaveAReserveOnAManagedNode() {
     RequestBounds managed = new RequestBounds("proposals on this node", 1_000, 1 << 20, true);
     for (int group = 1; group <= 10; group++) {
-      Quota stalled = new Quota(id -> "proposals in group " + id, group, 2_000, 1 << 20, managed);
+      Quota stalled = new Quota(group, 2_000, 1 << 20, managed);
       int accepted = 0;
       while (stalled.take(10)) {
         accepted++;
       }
       assertTrue(group == 1 ? accepted == 1_000 : accepted < 32, accepted + " in group " + group);
     }
-    Quota healthy = new Quota(id -> "proposals in group " + id, 11, 2_000, 1 << 20, managed);
+    Quota healthy = new Quota(11, 2_000, 1 << 20, managed);
     assertTrue(healthy.take(5, 50));
     assertFalse(healthy.take(100, 1_000));
     assertTrue(managed.taken() <= 1_250);
@@ -70,7 +70,7 @@ final class QuotaTest {
     assertEquals(
         "1 proposals in group 1 wait with 7 bytes; at most 2 with 40 bytes;"
             + " 1 proposals on this node wait with 7 bytes; at most 3 with 50 bytes",
-        first.refusal());
+        first.refusal("proposals in group 1"));
     assertEquals(
         "0 reads wait; at most 5",
         new RequestBounds("reads", 5, 0).refusal(),

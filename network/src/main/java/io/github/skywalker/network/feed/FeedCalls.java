@@ -17,9 +17,6 @@ public interface FeedCalls {
   /** Takes the place of the group in a listing. */
   GroupKey ANY_NODE = GroupKey.of(Catalog.GROUP);
 
-  /** Occurs in the refusal of each call to a group without a feed. */
-  String NO_FEED = " has no feed";
-
   /** Makes a call. The future fails with a {@code NodeException}. */
   CompletableFuture<FeedAnswer> call(GroupKey group, FeedCall.Builder call);
 

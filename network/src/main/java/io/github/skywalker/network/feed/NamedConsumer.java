@@ -75,13 +75,7 @@ record NamedConsumer(FeedReader reader, String name) {
             then.run();
           }
         },
-        (reason, detail) -> {
-          if (detail.contains(FeedCalls.NO_FEED)) { // The answer of a node with version 0.4.0.
-            then.run();
-          } else {
-            fail(detail);
-          }
-        });
+        (reason, detail) -> fail(detail));
   }
 
   private void tell(FeedAnswer missed, Runnable then) {

@@ -307,4 +307,8 @@ final class Attempts<T> {
         shared.destinations.trouble().isEmpty() ? lastTrouble : shared.destinations.trouble();
     return trouble.isEmpty() ? detail : detail + "; the last attempt failed: " + trouble;
   }
+
+  String describeGroup() {
+    return group.describe(shared.destinations.labels());
+  }
 }

@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Labels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public record GroupKey(int id, String name) {
 
   @Override
   public String toString() {
-    return name.isEmpty() ? "group " + id : "group \"" + name + "\"";
+    return describe(Labels.NONE);
+  }
+
+  /** Returns the group for a sentence. */
+  public String describe(Labels labels) {
+    return name.isEmpty() ? "group " + labels.ofGroup(id) : "group \"" + name + "\"";
   }
 }

@@ -4,6 +4,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RoomWaiters;
@@ -55,9 +56,9 @@ final class Intake {
     /** The latest deadline among the waiting proposals. Later proposals have no earlier one. */
     long lastDeadline;
 
-    Account(GroupKey group, long now) {
-      this.proposals = new Quota(() -> "proposals to " + group, shard, shared);
-      this.queries = new Quota(() -> "queries to " + group, shard, shared);
+    Account(long now) {
+      this.proposals = new Quota(shard, shared);
+      this.queries = new Quota(shard, shared);
       this.queue = new QueueLimit(SHORT_NANOS, now);
     }
 
@@ -77,6 +78,7 @@ final class Intake {
 
   private final Executor loop;
   private final Clock clock;
+  private final Labels labels;
   private final RequestBounds shared;
   private final int shard;
   private final Consumer<List<Proposal>> begin;
@@ -95,7 +97,13 @@ final class Intake {
    * @param begin takes admitted proposals on the loop
    */
   Intake(
-      Executor loop, Clock clock, RequestBounds shared, int shard, Consumer<List<Proposal>> begin) {
+      Executor loop,
+      Clock clock,
+      RequestBounds shared,
+      int shard,
+      Consumer<List<Proposal>> begin,
+      Labels labels) {
+    this.labels = labels;
     this.loop = loop;
     this.clock = clock;
     this.shared = shared;
@@ -131,8 +139,8 @@ final class Intake {
     long timeLeft = waiting == 0 ? timeout : Math.max(timeout, account.lastDeadline - now);
     ProposeResult refusal =
         account.queue.admits(waiting, (long) (USABLE_TIME * timeLeft), now)
-            ? take(group, account, account.proposals, proposal.bytes, now)
-            : account.queue.refusal(group);
+            ? take(group, account, account.proposals, "proposals to ", proposal.bytes, now)
+            : account.queue.refusal(group, labels);
     if (refusal == null) {
       account.lastDeadline = now + timeLeft;
       account.queue.setShortNanos(Math.max(timeout / 20, Math.min(SHORT_NANOS, timeout / 2)));
@@ -147,11 +155,11 @@ final class Intake {
 
   private Account accountOf(GroupKey group, long now) {
     Account known = accounts.get(group);
-    return known != null ? known : accounts.computeIfAbsent(group, key -> new Account(key, now));
+    return known != null ? known : accounts.computeIfAbsent(group, key -> new Account(now));
   }
 
   private @Nullable ProposeResult take(
-      GroupKey group, Account account, Quota quota, int bytes, long now) {
+      GroupKey group, Account account, Quota quota, String what, int bytes, long now) {
     account.progressAt = account.hasRequests() ? account.progressAt : now;
     boolean fits = bytes <= shared.maxBytes();
     if (fits && quota.take(1, bytes, now - account.progressAt < STALL_NANOS)) {
@@ -159,7 +167,7 @@ final class Intake {
     }
     forgetIfUnused(group, account);
     return fits
-        ? ProposeResult.of(Status.OVERLOADED, quota.refusal())
+        ? ProposeResult.of(Status.OVERLOADED, quota.refusal(what + group.describe(labels)))
         : ProposeResult.of(
             Status.TOO_LARGE,
             "at most " + shared.maxBytes() + " bytes may wait (maxPendingBytes); got " + bytes);
@@ -184,7 +192,7 @@ final class Intake {
     }
     long now = clock.nanos();
     Account account = accountOf(group, now);
-    ProposeResult refusal = take(group, account, account.queries, bytes, now);
+    ProposeResult refusal = take(group, account, account.queries, "queries to ", bytes, now);
     if (refusal == null) {
       loop.execute(task);
     }

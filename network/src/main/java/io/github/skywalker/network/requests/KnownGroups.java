@@ -1,7 +1,6 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.util.Labels;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +20,6 @@ public interface KnownGroups {
 
   /** Returns the name of a group; null if the copy has no group with this id. */
   @Nullable String nameOf(int id);
-
-  /** Returns the labels for the results of proposals. */
-  default Labels labels() {
-    return Labels.NONE;
-  }
 
   /** Whether the copy has a group, or knows that it was deleted. */
   boolean knows(int id);

@@ -63,7 +63,7 @@ public final class NodeSender implements RequestSender {
     GroupOptions own = key.hasId() ? groups.optionsOf(key.id()) : null;
     Proposal proposal =
         new Proposal(key, value, how, own == null ? timeout : own.proposeTimeout(), callback);
-    proposal.labels = groups.labels();
+
     ProposeResult refusal;
     if (own != null || (key.hasId() && groups.knows(key.id()))) {
       held.release(key.id());

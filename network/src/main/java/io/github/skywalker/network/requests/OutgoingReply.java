@@ -3,7 +3,6 @@ package io.github.skywalker.network.requests;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.util.HeldBytes;
-import io.github.skywalker.util.WireText;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +18,6 @@ import org.slf4j.LoggerFactory;
 public record OutgoingReply(
     GroupReply message, @Nullable HeldBytes output, Consumer<GroupReply> onEnd) {
   private static final Logger log = LoggerFactory.getLogger(OutgoingReply.class);
-
-  /** Converts the detail to its form between processes. */
-  public OutgoingReply {
-    String detail = WireText.write(message.getDetail());
-    if (!detail.equals(message.getDetail())) {
-      message = message.toBuilder().setDetail(detail).build();
-    }
-  }
 
   /** Returns a reply without a large output, for whose end nothing waits. */
   public static OutgoingReply of(GroupReply message) {

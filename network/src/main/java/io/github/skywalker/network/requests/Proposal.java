@@ -7,8 +7,6 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.util.HeldBytes;
-import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.WireText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +52,6 @@ final class Proposal implements Runnable {
   /** The result for the user; null while it is not known. */
   @Nullable ProposeResult result;
 
-  /** Set before another thread gets the proposal. */
-  Labels labels = Labels.NONE;
-
   /**
    * Creates a proposal that is not admitted yet.
    *
@@ -80,7 +75,7 @@ final class Proposal implements Runnable {
   /** Passes a refusal to the callback, on the calling thread. Does nothing for null. */
   void reportIfRefused(@Nullable ProposeResult refusal) {
     if (refusal != null) {
-      Callbacks.call(() -> callback.done(forUser(refusal)));
+      Callbacks.call(() -> callback.done(refusal));
     }
   }
 
@@ -100,20 +95,11 @@ final class Proposal implements Runnable {
   /** Sets the result, unless the proposal has one. */
   void end(ProposeResult outcome) {
     if (result == null) {
-      result = outcome.status() == Status.OK ? outcome : forUser(outcome);
+      result = outcome;
       if (outcome.output() instanceof HeldBytes held) {
         held.retain(); // Until the callback.
       }
     }
-  }
-
-  private ProposeResult forUser(ProposeResult failed) {
-    return new ProposeResult(
-        failed.status(),
-        failed.instance(),
-        failed.output(),
-        failed.master(),
-        labels.in(WireText.read(failed.detail())));
   }
 
   /** Whether the result leaves it open that a request on its way executes the proposal. */

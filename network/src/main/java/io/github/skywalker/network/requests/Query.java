@@ -7,8 +7,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.HeldBytes;
-import io.github.skywalker.util.Labels;
-import io.github.skywalker.util.WireText;
 import java.util.concurrent.CompletableFuture;
 
 /** A query, which is repeated until it is answered. Thread: the loop of the router. */
@@ -28,7 +26,6 @@ final class Query<T> {
   private final long deadline;
   private final long timeoutNanos;
   private final Attempts<T> attempts;
-  private final Labels labels;
 
   /** Completed on the loop, with an array or with {@link HeldBytes}. */
   final CompletableFuture<Object> answer = new CompletableFuture<>();
@@ -46,7 +43,7 @@ final class Query<T> {
       long now) {
     this.id = shared.random.nextLong();
     this.group = group;
-    this.labels = shared.destinations.labels();
+
     this.kind = kind;
     this.machine = machine;
     this.question = question;
@@ -69,7 +66,10 @@ final class Query<T> {
   /** Sends the query if that is due, or ends it if its time is over. */
   void tick(long now) {
     if (isOver(now)) {
-      fail(Status.TIMEOUT, attempts.explain("The query to " + group + " was not answered in time"));
+      fail(
+          Status.TIMEOUT,
+          attempts.explain(
+              "The query to " + attempts.describeGroup() + " was not answered in time"));
       return;
     }
     isSent &= !attempts.endIfSilent(id, timeoutNanos, now);
@@ -129,6 +129,6 @@ final class Query<T> {
   }
 
   void fail(Status status, String why) {
-    answer.completeExceptionally(new NodeException(status, labels.in(WireText.read(why))));
+    answer.completeExceptionally(new NodeException(status, why));
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Labels;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -106,12 +107,12 @@ public final class QueueLimit {
   }
 
   /** Returns the result of a proposal that {@link #admits} has refused. */
-  public ProposeResult refusal(GroupKey group) {
+  public ProposeResult refusal(GroupKey group, Labels labels) {
     if (refusal == null) {
       refusal =
           ProposeResult.of(
               Status.OVERLOADED,
-              group
+              group.describe(labels)
                   + " answers "
                   + Math.round(rate() * TimeUnit.SECONDS.toNanos(1))
                   + " proposals of this sender per second, and gets more. Propose fewer, or wait"

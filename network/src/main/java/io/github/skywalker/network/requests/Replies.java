@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates replies. */
 public final class Replies {
-  /** The detail with which each version refuses a request of a kind that it does not know. */
+  /** The detail for a request of an unknown kind. */
   public static final String INVALID_KIND =
       "the kind or the sequence number of the request is invalid";
 

@@ -118,7 +118,9 @@ public final class RequestRouter<T> implements RequestSender {
     this.sweptAt = clock.nanos();
     this.line = bounds.line();
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get(), clock));
-    Arrays.setAll(intakes, shard -> new Intake(loop, clock, bounds, shard, this::begin));
+    Arrays.setAll(
+        intakes,
+        shard -> new Intake(loop, clock, bounds, shard, this::begin, destinations.labels()));
   }
 
   private Callbacks callbacksOf(GroupKey group) {
@@ -254,8 +256,7 @@ public final class RequestRouter<T> implements RequestSender {
                         answer));
     return refusal == null
         ? answer
-        : CompletableFuture.failedFuture(
-            new NodeException(refusal.status(), shared.destinations.labels().in(refusal.detail())));
+        : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
   }
 
   @NotInlined

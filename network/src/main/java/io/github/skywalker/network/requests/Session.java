@@ -291,7 +291,7 @@ final class Session<T> {
               ProposeResult.of(
                   Status.TIMEOUT,
                   "the session with "
-                      + key
+                      + attempts.describeGroup()
                       + " has expired, so it is unknown whether the proposal was executed"));
       case NO_GROUP -> foundNoGroup(whole.message());
       case REFUSED -> refused(whole.message(), now);
@@ -304,7 +304,7 @@ final class Session<T> {
       beginAgain();
     } else if (!Replies.isDenial(reply)) {
       end(
-          ProposeResult.of(Status.STOPPED, key + " was deleted"),
+          ProposeResult.of(Status.STOPPED, attempts.describeGroup() + " was deleted"),
           ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
     } else if (denial == null && attempts.isPresent(reply)) {
       denial = reply;
@@ -466,7 +466,8 @@ final class Session<T> {
     if (denial == null || (oldest != null && oldest.sequence < denial.getSequence())) {
       return;
     }
-    ProposeResult refused = ProposeResult.of(Status.CONFLICT, key + ": " + denial.getDetail());
+    ProposeResult refused =
+        ProposeResult.of(Status.CONFLICT, attempts.describeGroup() + ": " + denial.getDetail());
     ProposeResult unknown =
         ProposeResult.of(
             Status.TIMEOUT,

@@ -9,6 +9,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,8 @@ final class IntakeTest {
           () -> now,
           new RequestBounds("requests", REQUESTS, BYTES, true),
           0,
-          proposals -> {});
+          proposals -> {},
+          Labels.NONE);
 
   /** Takes places until one is refused, and returns their number. */
   private int fill(GroupKey group, int bytes, Limits ofProposals) {

@@ -61,7 +61,8 @@ public class ProposalsStress {
                 new Grants(1, 1, Long.MIN_VALUE),
                 WallClocks.unused(),
                 Shortages.unused(),
-                new ElectionLimit(1)));
+                new ElectionLimit(1),
+                Labels.NONE));
     RequestBounds ofNode = new RequestBounds("proposals on this node", 100, 1 << 20);
     return new ProposalCheck(
         1,
@@ -70,7 +71,8 @@ public class ProposalsStress {
         new Leading(view),
         new NewMachines(1, options),
         (machine, required) -> null,
-        0);
+        0,
+        Labels.NONE);
   }
 
   private static final class Nothing implements io.github.skywalker.api.StateMachine {

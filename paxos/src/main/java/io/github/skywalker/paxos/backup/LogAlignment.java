@@ -83,7 +83,11 @@ final class LogAlignment {
         attachAll(cut);
         return;
       }
-      log.info("The backup reads the logs again: {}", backup.withNames(obstacles.toString()));
+      log.info(
+          "The backup reads the logs again: {}",
+          obstacles.entrySet().stream()
+              .map(each -> backup.describe(each.getKey()) + ": " + each.getValue())
+              .toList());
       if (most > 1) { // After a first failure, the group has probably been deleted.
         backup.pauseAfter(most);
       }

@@ -11,7 +11,6 @@ import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
@@ -190,7 +189,7 @@ final class ManagedCopy {
     } catch (UnreadableException failed) {
       log.info(
           "The backup cannot read logs, and may pause the messages: {}",
-          withNames(ExceptionText.rawMessage(failed)));
+          ExceptionText.rawMessage(failed));
       return false;
     }
   }
@@ -245,12 +244,6 @@ final class ManagedCopy {
 
   String describe(int group) {
     return "\"" + names.get(group) + "\" (group " + group + ")";
-  }
-
-  /** Returns a text with the names of the groups in this backup. */
-  String withNames(String text) {
-    Labels labels = names::get;
-    return labels.in(text);
   }
 
   void pauseAfter(int round) throws InterruptedIOException {

@@ -80,9 +80,7 @@ final class MessageAlignment {
                   + ". Repeat it when all groups work, and all nodes reach the catalog",
               failed);
         }
-        log.info(
-            "The backup compares the messages again: {}",
-            backup.withNames(ExceptionText.rawMessage(failed)));
+        log.info("The backup compares the messages again: {}", ExceptionText.rawMessage(failed));
         backup.pauseAfter(number);
       }
     }
@@ -145,7 +143,7 @@ final class MessageAlignment {
           log.info(
               "The backup relies on its copy of {}, which has no messages: {}",
               backup.describe(group),
-              backup.withNames(ExceptionText.rawMessage(failed)));
+              ExceptionText.rawMessage(failed));
         }
       }
       return false;

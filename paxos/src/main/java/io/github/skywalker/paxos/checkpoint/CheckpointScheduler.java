@@ -647,7 +647,7 @@ public final class CheckpointScheduler {
       String reason,
       @Nullable Throwable cause) {
     NodeException failure =
-        new NodeException(status, "No checkpoint of group " + options.id() + ": " + reason);
+        new NodeException(status, "No checkpoint of group " + kept.label() + ": " + reason);
     failure.initCause(cause);
     callbacks.execute(() -> waiting.forEach(future -> future.completeExceptionally(failure)));
   }

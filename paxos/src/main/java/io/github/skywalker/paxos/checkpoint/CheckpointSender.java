@@ -173,7 +173,8 @@ public final class CheckpointSender {
    */
   public byte[] readForBackup(long instance, int file, long offset, int length) throws IOException {
     if (isWitness) {
-      throw new IOException("A witness has no state of group " + group() + " for a backup");
+      throw new IOException(
+          "A witness has no state of group " + checkpoints.label() + " for a backup");
     }
     Sent offered = withLog;
     if (offered != null && offered.log != null && offered.manifest.instance() == instance) {
@@ -183,7 +184,9 @@ public final class CheckpointSender {
     inUse.sending(instance); // Before the check, so that the checkpoint is not deleted in between.
     if (!checkpoints.instances().contains(instance)) {
       throw new IOException(
-          "Group " + group() + " has no checkpoint of instance " + instance + " on this node");
+          String.format(
+              "Group %s has no checkpoint of instance %s on this node",
+              checkpoints.label(), instance));
     }
     return piece(read(instance), file, offset, length);
   }

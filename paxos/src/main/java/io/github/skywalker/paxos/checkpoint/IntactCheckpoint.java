@@ -110,7 +110,7 @@ public final class IntactCheckpoint {
       log.error(
           "Group {}: {}. This node deletes it, and uses an earlier one if there is any.",
           checkpoints.label(),
-          checkpoints.labels().in(problem));
+          problem);
       checkpoints.delete(instance);
     }
     return null;

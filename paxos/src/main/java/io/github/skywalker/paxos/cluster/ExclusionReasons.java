@@ -20,7 +20,7 @@ final class ExclusionReasons {
    * @param directory its data directory
    * @param by the node that found it
    */
-  static String reason(RefusalKind kind, int node, Path directory, int by) {
+  static String reason(RefusalKind kind, String node, Path directory, String by) {
     String replace =
         " The directory lacks votes of node "
             + node
@@ -31,24 +31,15 @@ final class ExclusionReasons {
             + WITHOUT_MAJORITY;
     return switch (kind) {
       case OTHER_DIRECTORY ->
-          "node "
-              + by
-              + " knows node "
-              + node
-              + " with another data directory than "
-              + directory
-              + "."
-              + replace;
+          String.format(
+              "node %s knows node %s with another data directory than %s.%s",
+              by, node, directory, replace);
       case LATER_START ->
-          "node "
-              + by
-              + " knows a later start of node "
-              + node
-              + " than the data directory "
-              + directory
-              + " does. The directory was rolled back, or is an earlier copy of the one that the"
-              + " node has used since."
-              + replace;
+          String.format(
+              "node %s knows a later start of node %s than the data directory %s does. The"
+                  + " directory was rolled back, or is an earlier copy of the one that the node"
+                  + " has used since.%s",
+              by, node, directory, replace);
       case LOG_TOO_SHORT ->
           "the log in "
               + directory
@@ -78,7 +69,7 @@ final class ExclusionReasons {
   }
 
   /** Describes why a node halts that another one has taken for its earlier directory. Rule S5. */
-  static String replaced(int node, Path directory, int by) {
+  static String replaced(String node, Path directory, String by) {
     return reason(RefusalKind.OTHER_DIRECTORY, node, directory, by)
         + ". Proposals that this directory has acknowledged are not in the cluster. If node "
         + by

@@ -387,11 +387,9 @@ public final class FormatUpgrade {
         StartRecord start = peerAdmission.startOf(node);
         if (start != null && start.getNewestFormat() < format) {
           end(
-              "node "
-                  + node
-                  + " runs a version that reads formats up to "
-                  + start.getNewestFormat()
-                  + ": upgrade that node first");
+              String.format(
+                  "node %s runs a version that reads formats up to %s: upgrade that node first",
+                  labels.ofNode(node), start.getNewestFormat()));
           return;
         }
         if (start != null) {
@@ -469,7 +467,7 @@ public final class FormatUpgrade {
         return;
       }
       if (!answer.getRefusal().isEmpty()) {
-        end("node " + from + " refuses: " + answer.getRefusal());
+        end("node " + labels.ofNode(from) + " refuses: " + answer.getRefusal());
         return;
       }
       if (answer.getAllowedFormat() > 0 && endsAtLimit(answer.getAllowedFormat())) {
@@ -479,7 +477,10 @@ public final class FormatUpgrade {
       try {
         named = PeerDirectory.read(answer.getNodesList());
       } catch (IllegalArgumentException malformed) {
-        end("node " + from + " has sent a malformed member: " + malformed.getMessage());
+        end(
+            String.format(
+                "node %s has sent a malformed member: %s",
+                labels.ofNode(from), malformed.getMessage()));
         return;
       }
       if (step == UpgradeStep.PREPARE) {
@@ -539,7 +540,7 @@ public final class FormatUpgrade {
       String refusal = step == UpgradeStep.FINISH ? null : why;
       present = null;
       if (founds && refusal != null) {
-        log.warn("The new cluster has not chosen its format yet: {}", labels.in(refusal));
+        log.warn("The new cluster has not chosen its format yet: {}", refusal);
       }
 
       List<CompletableFuture<Formats>> all = List.copyOf(futures);

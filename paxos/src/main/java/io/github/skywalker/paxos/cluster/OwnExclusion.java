@@ -71,7 +71,7 @@ public final class OwnExclusion {
 
   /** Called when another node has refused a connection of this one. */
   void refused(RefusalKind kind, int by) {
-    exclude(ExclusionReasons.reason(kind, self, path, by));
+    exclude(ExclusionReasons.reason(kind, labels.ofNode(self), path, labels.ofNode(by)));
   }
 
   /**
@@ -88,7 +88,7 @@ public final class OwnExclusion {
     if (knownFollowers.test(by)) {
       return;
     }
-    String why = ExclusionReasons.replaced(self, path, by);
+    String why = ExclusionReasons.replaced(labels.ofNode(self), path, labels.ofNode(by));
     if (exclude(why)) {
       observer.refusedBy("node " + by, PeerAdmission.OTHER_DIRECTORY);
       background.execute(() -> store(why));
@@ -123,7 +123,7 @@ public final class OwnExclusion {
     log.error(
         "Node {} halts all its groups, because another node has excluded it: {}.",
         labels.ofNode(self),
-        labels.in(why));
+        why);
     groups.forEach(group -> group.shutdown().leave(why));
     excluded.complete(null);
     return true;

@@ -390,6 +390,12 @@ public final class PeerAdmission implements Admission {
     return process == null || !liveness.isConnected(node) ? null : process.start;
   }
 
+  /** Whether a node is connected, and has version 0.6.0. */
+  public boolean isOld(int node) {
+    StartRecord start = startOf(node);
+    return start != null && start.getNewestFormat() == LAST_RELEASED_FORMAT;
+  }
+
   /**
    * Stores the starts of peers that have just changed their format. Format 1 does not keep the ids
    * of starts.

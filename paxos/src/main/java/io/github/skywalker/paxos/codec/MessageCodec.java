@@ -14,7 +14,6 @@ import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Founding;
 import io.github.skywalker.proto.Refusal;
-import io.github.skywalker.util.WireText;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -482,7 +481,6 @@ public final class MessageCodec {
   }
 
   private static Message refused(io.github.skywalker.proto.ChangeRefused in, Status status) {
-    return new Message.ChangeRefused(
-        read(in.getBallot()), in.getId(), status, WireText.read(in.getDetail()));
+    return new Message.ChangeRefused(read(in.getBallot()), in.getId(), status, in.getDetail());
   }
 }

@@ -76,7 +76,9 @@ public final class BackupCalls implements NodeCheckpoints {
         answer -> {
           ControlResult result = ControlCodec.read(answer);
           if (!result.isOk()) {
-            throw new NodeException(result.status(), "node " + at + " reports: " + result.detail());
+            throw new NodeException(
+                result.status(),
+                "node " + channel.labels.ofNode(at) + " reports: " + result.detail());
           }
           return answer;
         });

@@ -12,6 +12,7 @@ import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StartRecord;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,8 @@ final class ControlChannel {
   private final OpenCalls calls;
   private final RunLoop loop;
 
+  final Labels labels;
+
   /** Thread: {@link #loop}. */
   private final Inquiries<ControlAnswer> inquiries;
 
@@ -43,6 +46,7 @@ final class ControlChannel {
    */
   ControlChannel(NodePeers peers, CallClock clock, int boot) {
     this.peerAdmission = peers.admission;
+    this.labels = peers.admission.labels();
     this.network = peers.network;
     this.calls = peers.calls;
     this.loop = clock.loop();
@@ -54,7 +58,8 @@ final class ControlChannel {
     if (peerAdmission.startOf(to) == null) {
       String reason = network.failure(to).map(each -> ": " + each).orElse("");
       return Optional.of(
-          new NodeException(Status.UNAVAILABLE, "node " + to + " is not connected" + reason));
+          new NodeException(
+              Status.UNAVAILABLE, "node " + labels.ofNode(to) + " is not connected" + reason));
     }
     return Optional.empty();
   }
@@ -92,12 +97,12 @@ final class ControlChannel {
     return answer;
   }
 
-  private static NodeException unanswered(int node, long seconds, Inquiries.Ending ending) {
+  private NodeException unanswered(int node, long seconds, Inquiries.Ending ending) {
     return new NodeException(
         Status.TIMEOUT,
         ending == Inquiries.Ending.LATE
-            ? "node " + node + " has not answered within " + seconds + " seconds"
-            : "the connection to node " + node + " has ended before its answer");
+            ? "node " + labels.ofNode(node) + " has not answered within " + seconds + " seconds"
+            : "the connection to node " + labels.ofNode(node) + " has ended before its answer");
   }
 
   /** Returns the id of the present start of a node; 0 if it is not connected. */

@@ -10,7 +10,6 @@ import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ResultField;
 import io.github.skywalker.proto.ResultRow;
-import io.github.skywalker.util.WireText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,7 @@ final class ControlCodec {
     Optional<Member> master =
         answer.hasMaster() ? Optional.of(ReportCodec.read(answer.getMaster())) : Optional.empty();
     return new ControlResult(
-        status(answer.getStatus()),
-        WireText.read(answer.getDetail()),
-        OptionalLong.empty(),
-        master);
+        status(answer.getStatus()), answer.getDetail(), OptionalLong.empty(), master);
   }
 
   /** Returns the result in a row of an operation that changes a group. */
@@ -78,10 +74,10 @@ final class ControlCodec {
       fields.put(
           field.getName(),
           switch (field.getValueCase()) {
-            case TEXT -> WireText.read(field.getText());
+            case TEXT -> field.getText();
             case NUMBER -> field.getNumber();
             case FLAG -> field.getFlag();
-            case VALUE_NOT_SET -> field.getListList().stream().map(WireText::read).toList();
+            case VALUE_NOT_SET -> List.copyOf(field.getListList());
           });
     }
     return fields;

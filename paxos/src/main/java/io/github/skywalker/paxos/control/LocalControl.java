@@ -54,6 +54,7 @@ public final class LocalControl implements NodeControl {
   private static final String NO_STATE = "a witness has no state of the group. Use a full member";
 
   private final Node node;
+  private final Labels labels;
   private final NodeOptions options;
   private final Loops loops;
   private final NodePeers peers;
@@ -69,6 +70,7 @@ public final class LocalControl implements NodeControl {
       NodePeers peers,
       NodeGroups groups,
       @Nullable ManagedNode managed) {
+    this.labels = resources.labels();
     this.managed = managed;
     this.node = node;
     this.options = resources.options();
@@ -84,7 +86,8 @@ public final class LocalControl implements NodeControl {
             resources.nodeId(),
             peers.clocks,
             resources.clock(),
-            resources.storage().directory()::finalizedFormat);
+            resources.storage().directory()::finalizedFormat,
+            resources.labels());
   }
 
   /** Ends the calls that change many groups, because the node closes. */
@@ -276,7 +279,7 @@ public final class LocalControl implements NodeControl {
   @Override
   public CompletableFuture<Void> removeGroup(int group) {
     return isManaged(group)
-        ? failed("group " + group + " is managed: delete it, or drain the node")
+        ? failed("group " + labels.ofGroup(group) + " is managed: delete it, or drain the node")
         : groups.remove(group);
   }
 

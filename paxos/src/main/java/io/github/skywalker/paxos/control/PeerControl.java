@@ -119,7 +119,8 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
             rows ->
                 rows.isEmpty()
                     ? ControlResult.of(
-                        Status.UNAVAILABLE, "group " + group + " is moving, so try again")
+                        Status.UNAVAILABLE,
+                        "group " + channel.labels.ofGroup(group) + " is moving, so try again")
                     : ControlCodec.read(new Row(rows.get(0))))
         .exceptionally(ControlResult::ofFailure);
   }

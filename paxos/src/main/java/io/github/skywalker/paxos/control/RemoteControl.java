@@ -31,6 +31,7 @@ import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.runtime.ControlRemarks;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CheckStop;
 import io.github.skywalker.proto.ControlAnswer;
@@ -255,7 +256,9 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
               } catch (IllegalArgumentException malformed) {
                 throw new NodeException(
                     Status.UNAVAILABLE,
-                    "node " + nodeId + " has sent a malformed report: " + malformed.getMessage());
+                    String.format(
+                        "node %s has sent a malformed report: %s",
+                        channel.labels.ofNode(nodeId), malformed.getMessage()));
               }
             });
   }
@@ -275,7 +278,9 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                 throw new NodeException(Status.UNAVAILABLE, ControlCodec.read(answer).detail());
               }
               return new StopCheck(
-                  answer.getObstaclesList().stream().map(ReportCodec::read).toList());
+                  answer.getObstaclesList().stream()
+                      .map(each -> NodeLabels.named(ReportCodec.read(each), channel.labels))
+                      .toList());
             });
   }
 
@@ -290,9 +295,11 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS)
         .thenCompose(
             told ->
-                told.isOk() && !told.detail().equals(ControlRemarks.LEADS_ALREADY)
-                    ? awaitLead(group, nodeId, deadline)
-                    : completedFuture(told));
+                !told.result.isOk()
+                    ? completedFuture(told.result)
+                    : told.by == nodeId
+                        ? completedFuture(withDetail(told.result, ControlRemarks.LEADS_ALREADY))
+                        : awaitLead(group, nodeId, deadline));
   }
 
   /**
@@ -300,8 +307,9 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
    * was too slow, and another member has won, it names that one, which is asked to hand over.
    */
   private CompletableFuture<ControlResult> awaitLead(int group, int to, long deadline) {
-    return transferAt(to, group, to, 1)
-        .thenCompose(
+    return on(to)
+        .moveMaster(group, to)
+        .thenComposeAsync(
             own -> {
               if (own.isOk()) {
                 return completedFuture(withDetail(own, ""));
@@ -309,21 +317,24 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                 return completedFuture(
                     ControlResult.of(
                         Status.TIMEOUT,
-                        "node "
-                            + to
-                            + " was told to take over, and does not lead yet: "
-                            + own.detail()));
+                        String.format(
+                            "node %s was told to take over, and does not lead yet: %s",
+                            channel.labels.ofNode(to), own.detail())));
               }
               int other = own.master().map(Member::nodeId).orElse(to);
-              return (other == to ? completedFuture(own) : transferAt(other, group, to, 1))
+              return (other == to ? completedFuture(own) : on(other).moveMaster(group, to))
                   .thenCompose(asked -> pause())
                   .thenCompose(nothing -> awaitLead(group, to, deadline));
-            });
+            },
+            loop);
   }
 
   private static ControlResult withDetail(ControlResult result, String detail) {
     return new ControlResult(result.status(), detail, result.membershipVersion(), result.master());
   }
+
+  /** The answer of a node that was asked to hand a group over. */
+  private record Told(int by, ControlResult result) {}
 
   private CompletableFuture<Void> pause() {
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -335,18 +346,15 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
    * Asks a node to hand a group over. If that node is not master, asks the master named in its
    * answer.
    */
-  private CompletableFuture<ControlResult> transferAt(int at, int group, int to, int hops) {
+  private CompletableFuture<Told> transferAt(int at, int group, int to, int hops) {
     return on(at)
         .moveMaster(group, to)
         .thenComposeAsync(
             result -> {
-              if (result.isOk() && at == to) {
-                return completedFuture(withDetail(result, ControlRemarks.LEADS_ALREADY));
-              }
               int master = result.master().map(Member::nodeId).orElse(at);
               return result.status() == Status.NOT_MASTER && master != at && hops > 1
                   ? transferAt(master, group, to, hops - 1)
-                  : completedFuture(result);
+                  : completedFuture(new Told(at, result));
             },
             loop);
   }
@@ -404,7 +412,9 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                             Request.reason(failure)),
                 loop);
     ProposeResult late =
-        ProposeResult.of(Status.TIMEOUT, "node " + nodeId + " has not answered within 60 seconds");
+        ProposeResult.of(
+            Status.TIMEOUT,
+            "node " + channel.labels.ofNode(nodeId) + " has not answered within 60 seconds");
     return nodeId == self ? result : clock.completeAfter(Duration.ofSeconds(60), result, late);
   }
 
@@ -473,13 +483,16 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                   ? answer
                   : refusal(
                       "the result of node "
-                          + self
+                          + channel.labels.ofNode(self)
                           + " is too large for a message. Use the admin port of that node");
             });
   }
 
   private ControlAnswer.Builder earlierVersion() {
-    return refusal("node " + self + " runs an earlier version, which does not know the request");
+    return refusal(
+        "node "
+            + channel.labels.ofNode(self)
+            + " runs an earlier version, which does not know the request");
   }
 
   private static ControlAnswer.Builder refusal(String reason) {

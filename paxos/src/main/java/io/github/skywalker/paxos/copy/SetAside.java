@@ -122,7 +122,7 @@ public final class SetAside {
       log.warn(
           "Group {}: only its newest intact checkpoint is set aside, if there is one: {}",
           checkpoints.label(),
-          resources.labels().in(ExceptionText.rawMessage(damaged)));
+          ExceptionText.rawMessage(damaged));
       SavedGroup.SavedCheckpoint newest = SavedGroup.newestCheckpoint(checkpoints);
       return newest != null
           ? SavedGroup.of(newest)

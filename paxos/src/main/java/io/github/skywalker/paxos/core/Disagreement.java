@@ -382,7 +382,7 @@ final class Disagreement {
         : "another value than this node has executed was reported for instance "
             + instance
             + ". This node waits for the values of nodes "
-            + silent()
+            + out.labels.ofNodes(silent())
             + ": start them. If they are lost or their data directories are refused, "
             + RECOVER;
   }
@@ -412,9 +412,9 @@ final class Disagreement {
         + RECOVER;
   }
 
-  private static void describe(StringJoiner text, List<Integer> nodes, String predicate) {
+  private void describe(StringJoiner text, List<Integer> nodes, String predicate) {
     if (!nodes.isEmpty()) {
-      text.add("nodes " + nodes + " " + predicate);
+      text.add("nodes " + out.labels.ofNodes(nodes) + " " + predicate);
     }
   }
 

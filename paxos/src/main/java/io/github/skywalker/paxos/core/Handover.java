@@ -71,7 +71,7 @@ final class Handover {
 
   /** Checks the successor that a user has named. If it cannot lead now, answers the user. */
   private boolean isSuitable(ProposeCallback caller, int successor, Voters voters, long now) {
-    String node = "node " + successor;
+    String node = "node " + out.labels.ofNode(successor);
     Long knows = learner.reachable(now).get(successor);
     if (!voters.contains(successor)) {
       answer(caller, Status.INVALID_NODE, node + " is not a member of the group");

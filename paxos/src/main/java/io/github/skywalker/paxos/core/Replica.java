@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +176,8 @@ public final class Replica {
       Grants grants,
       WallClocks clocks,
       Shortages shortages,
-      ElectionLimit electionLimit) {
+      ElectionLimit electionLimit,
+      Labels labels) {
     this.options = options;
     int self = options.self();
 
@@ -183,7 +185,7 @@ public final class Replica {
     this.state = new BuiltInState(founding);
     this.instances =
         new Instances(0, TAIL_WINDOWS * options.windowInstances(), options.tailShare());
-    this.out = new StepOutput(self);
+    this.out = new StepOutput(self, labels);
     this.disagreement = new Disagreement(self, retry, grants, state, instances, out);
 
     this.lease = new Lease(self, options.fastFailover(), grants, new Voters(founding));

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,9 @@ final class StepOutput {
 
   private final int self;
 
+  /** Only for the sentences in the output. */
+  final Labels labels;
+
   /** Null between the steps, and while a step has no output. */
   private @Nullable Ready ready;
 
@@ -19,8 +23,9 @@ final class StepOutput {
   private long durable;
   private Deliveries deliveries = Deliveries.UNKNOWN;
 
-  StepOutput(int self) {
+  StepOutput(int self, Labels labels) {
     this.self = self;
+    this.labels = labels;
   }
 
   /** Returns the output of the step, and begins that of the next one. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.digest;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -96,23 +97,25 @@ record Difference(
   }
 
   /** Returns the explanation and the remedy for the log. */
-  String explanation() {
+  String explanation(Labels labels) {
     StringBuilder text = new StringBuilder();
     if (isDecided) {
       text.append("Nodes ")
-          .append(nodes.get(0))
+          .append(labels.ofNodes(nodes.get(0)))
           .append(", a majority of the members, have equal states; nodes ")
-          .append(suspects())
+          .append(labels.ofNodes(suspects()))
           .append(" differ from them.");
     } else {
-      text.append("These nodes have equal states: ").append(nodes).append(". None is a majority.");
+      text.append("These nodes have equal states: ")
+          .append(nodes.stream().map(labels::ofNodes).toList())
+          .append(". None is a majority.");
     }
     if (!versions.isEmpty()) {
       text.append(" The nodes run different versions of the code: ").append(versions).append('.');
     }
     if (!loaded.isEmpty()) {
       text.append(" Nodes ")
-          .append(loaded)
+          .append(labels.ofNodes(loaded))
           .append(
               " have loaded a checkpoint since their start, so the fault may also be in the code")
           .append(" that writes and loads checkpoints.");

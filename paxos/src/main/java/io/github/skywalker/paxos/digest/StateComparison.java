@@ -311,6 +311,6 @@ public final class StateComparison {
         difference.machine(),
         String.join(", ", places.subList(0, Math.min(places.size(), MAX_NAMED))),
         more > 0 ? " and " + more + " more groups" : "",
-        labels.in(difference.explanation()));
+        difference.explanation(labels));
   }
 }

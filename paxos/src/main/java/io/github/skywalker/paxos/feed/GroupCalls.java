@@ -11,7 +11,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.MachineFeed;
 import io.github.skywalker.machine.feed.FeedState;
-import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.FeedCodec;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Reading;
@@ -43,9 +42,8 @@ public final class GroupCalls {
     if (machine.machineId() == Entry.TOMBSTONE) {
       throw new IllegalArgumentException(
           "group "
-              + group.id()
-              + FeedCalls.NO_FEED
-              + ". Override StateMachine.feedOptions in its machine");
+              + group.readOnly().label()
+              + " has no feed. Override StateMachine.feedOptions in its machine");
     }
   }
 
@@ -122,7 +120,9 @@ public final class GroupCalls {
   public static NodeException notActive(Group group) {
     return new NodeException(
         Status.UNAVAILABLE,
-        "group " + group.id() + " has not started, or has not reached FeedOptions.sinceVersion");
+        "group "
+            + group.readOnly().label()
+            + " has not started, or has not reached FeedOptions.sinceVersion");
   }
 
   /** Thread: apply loop, so that the position belongs to the state that is asked. */
@@ -203,7 +203,7 @@ public final class GroupCalls {
         "the position "
             + position
             + " is not in the feed of group "
-            + group.id()
+            + group.readOnly().label()
             + ". It is from another group, or from before a restore or a recovery");
   }
 
@@ -212,13 +212,9 @@ public final class GroupCalls {
     if (position == null) {
       throw new NodeException(
           Status.CONFLICT,
-          "the consumer \""
-              + name
-              + "\" was just removed, or group "
-              + group.id()
-              + " has "
-              + GroupFeed.MAX_CONSUMERS
-              + " others. Remove unused ones");
+          String.format(
+              "the consumer \"%s\" was just removed, or group %s has %s others. Remove unused ones",
+              name, group.readOnly().label(), GroupFeed.MAX_CONSUMERS));
     }
     return FeedAnswer.newBuilder()
         .addConsumers(ConsumerPosition.newBuilder().setName(name).setPosition(position))

@@ -65,7 +65,9 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
                 Status.INVALID_NODE,
                 needsCatalog
                     ? "only managed groups have names and types. Use the id of a static group"
-                    : key + " is not open on node " + resources.nodeId()));
+                    : key
+                        + " is not open on node "
+                        + resources.labels().ofNode(resources.nodeId())));
       }
       if (call.hasQuery()) {
         return query(group, call.build());

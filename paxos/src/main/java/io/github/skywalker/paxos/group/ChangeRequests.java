@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,7 @@ final class ChangeRequests implements ReconfigurableGroup {
   }
 
   private final int node;
+  private final Labels labels;
   private final int boot;
   private final GroupOptions options;
   private final RunLoop loop;
@@ -75,6 +77,7 @@ final class ChangeRequests implements ReconfigurableGroup {
       IntFunction<Optional<String>> whyTooOld,
       StateCheck states,
       Consumer<Event> step) {
+    this.labels = context.labels();
     this.node = context.node();
     this.boot = boot;
     this.options = context.options();
@@ -133,7 +136,9 @@ final class ChangeRequests implements ReconfigurableGroup {
       return CompletableFuture.completedFuture(
           ProposeResult.of(
               Status.OVERLOADED,
-              MAX_PENDING_CHANGES + " other membership changes wait in group " + options.id()));
+              MAX_PENDING_CHANGES
+                  + " other membership changes wait in group "
+                  + labels.ofGroup(options.id())));
     }
     long patience = Math.min(CATCH_UP_NANOS, options.proposeTimeout().toNanos());
 

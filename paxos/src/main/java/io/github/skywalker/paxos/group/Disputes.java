@@ -88,7 +88,9 @@ public final class Disputes {
     if (!roles.full().contains(node) && !life.view().dispute().involves(node)) {
       return result(
           Status.INVALID_NODE,
-          "node " + node + " has no state of the group. Name one of the nodes " + roles.full());
+          String.format(
+              "node %s has no state of the group. Name one of the nodes %s",
+              context.labels().ofNode(node), context.labels().ofNodes(roles.full())));
     }
     GroupCheckpoints files = kept;
     if (files == null || life.view().hasEnded()) {
@@ -201,11 +203,11 @@ public final class Disputes {
     return false;
   }
 
-  private static CompletableFuture<ControlResult> cannotCatchUp(int node) {
+  private CompletableFuture<ControlResult> cannotCatchUp(int node) {
     return result(
         Status.CONFLICT,
         "the state of node "
-            + node
+            + context.labels().ofNode(node)
             + " lags, and no member has the log that leads from it to the present. Name another"
             + " node");
   }
@@ -214,13 +216,13 @@ public final class Disputes {
     return DisputeCodec.read(answer.getDispute()).isOverruled();
   }
 
-  private static CompletableFuture<ControlResult> tooLate(int node, Decision last) {
+  private CompletableFuture<ControlResult> tooLate(int node, Decision last) {
     return result(
         Status.CONFLICT,
         "there is nothing left to decide: node "
-            + node
+            + context.labels().ofNode(node)
             + " has the state of node "
-            + last.node()
+            + context.labels().ofNode(last.node())
             + ", which the last decision has named. If that decision has replaced its state, its"
             + " former checkpoint is in the directory \"suspect\" of the group");
   }
@@ -230,13 +232,16 @@ public final class Disputes {
     MachinesTold named = answers.get(node);
     if (named == null) {
       return result(
-          Status.UNAVAILABLE, "node " + node + " does not answer. Start it, or name another node");
+          Status.UNAVAILABLE,
+          "node "
+              + context.labels().ofNode(node)
+              + " does not answer. Start it, or name another node");
     }
     if (named.getState() != MachinesTold.State.RUNNING && !named.getIsRevocable()) {
       return result(
           Status.CONFLICT,
           "the machines of node "
-              + node
+              + context.labels().ofNode(node)
               + " have stopped, so their state cannot be copied. "
               + (named.getState() == MachinesTold.State.FAILED
                   ? "If it is the right one, first deploy a corrected machine there. Or stop the"
@@ -265,7 +270,7 @@ public final class Disputes {
           : result(
               Status.CONFLICT,
               "the group has no dispute, and no replica waits at a command that node "
-                  + node
+                  + context.labels().ofNode(node)
                   + " has executed");
     }
     // Without different digests, only an exception speaks against a replica that answers.
@@ -345,7 +350,9 @@ public final class Disputes {
   private CompletableFuture<ControlResult> outcome(
       int node, int winner, Map<Integer, MachinesTold> answers) {
     if (winner != node) {
-      return result(Status.CONFLICT, "another call has named node " + winner + " at the same time");
+      return result(
+          Status.CONFLICT,
+          "another call has named node " + context.labels().ofNode(winner) + " at the same time");
     }
     List<Integer> silent =
         roles.full().stream().filter(each -> !answers.containsKey(each)).toList();
@@ -353,7 +360,7 @@ public final class Disputes {
         ? result(
             Status.UNAVAILABLE,
             "the decision is stored here, but the nodes "
-                + silent
+                + context.labels().ofNodes(silent)
                 + " have not answered, and may still serve their states. Repeat the call when they"
                 + " are connected")
         : result(Status.OK, describeDecision(node));
@@ -361,7 +368,7 @@ public final class Disputes {
 
   private String describeDecision(int node) {
     return "the state of node "
-        + node
+        + context.labels().ofNode(node)
         + " is the right one"
         + (life.hasCheckpoints()
             ? ""

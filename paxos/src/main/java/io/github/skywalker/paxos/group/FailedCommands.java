@@ -14,7 +14,6 @@ import io.github.skywalker.paxos.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.WireText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,12 +89,14 @@ public final class FailedCommands {
     return outdated != null
         ? outdated
         : "no machine of group "
-            + parts.id()
+            + context.groupLabel()
             + " has failed on node "
-            + context.node()
+            + context.nodeLabel()
             + (waiting.isEmpty()
                 ? ". If one has failed on another node, ask that node"
-                : ". Ask one of the nodes " + waiting + ", whose replicas wait, with --node");
+                : ". Ask one of the nodes "
+                    + context.labels().ofNodes(waiting)
+                    + ", whose replicas wait, with --node");
   }
 
   private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {
@@ -146,7 +147,10 @@ public final class FailedCommands {
             node,
             State.DOWN,
             List.of(),
-            "it has stopped: " + ExceptionText.quote(WireText.read(answer.getDetail())));
+            "it has stopped: "
+                + (answer.getState() == MachinesTold.State.FAILED
+                    ? ExceptionText.quote(answer.getDetail())
+                    : answer.getDetail()));
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */
@@ -180,7 +184,9 @@ public final class FailedCommands {
       } else if (failure.instance() != instance || !failure.numbers().contains(command)) {
         end(
             Status.CONFLICT,
-            "this is not the failed command: " + failure.describe() + commandsOf(failure));
+            "this is not the failed command: "
+                + failure.describe(context.labels())
+                + commandsOf(failure));
       } else if (!hasFormat) {
         end(
             Status.UNAVAILABLE,
@@ -204,7 +210,7 @@ public final class FailedCommands {
         end(
             Status.UNAVAILABLE,
             "node "
-                + context.node()
+                + context.nodeLabel()
                 + " does not vote in the group. Repeat the call on a member that does");
       } else if (!isMajorityStuck(failure, answers)) {
         end(
@@ -247,7 +253,7 @@ public final class FailedCommands {
         return ControlResult.of(
             Status.CONFLICT,
             "the nodes "
-                + executed
+                + context.labels().ofNodes(executed)
                 + " have executed the command, or have failed at another one. So the command is not"
                 + " skipped. If the state of such a node is right, name it in \"resolve-dispute\"."
                 + " Otherwise stop these nodes, and name them as down");
@@ -256,7 +262,9 @@ public final class FailedCommands {
       if (!behind.isEmpty()) {
         return ControlResult.of(
             Status.NOT_CAUGHT_UP,
-            "the nodes " + behind + " have not reached the command yet. Repeat the call later");
+            "the nodes "
+                + context.labels().ofNodes(behind)
+                + " have not reached the command yet. Repeat the call later");
       }
       Membership members = parts.view().membership();
       List<Integer> unknown =
@@ -271,7 +279,7 @@ public final class FailedCommands {
           : ControlResult.of(
               Status.UNAVAILABLE,
               "the members "
-                  + unknown
+                  + context.labels().ofNodes(unknown)
                   + " are down or wait for a state, and may have executed the command. Start them,"
                   + " or name them as down to skip the command anyway");
     }
@@ -356,9 +364,9 @@ public final class FailedCommands {
                 new NodeException(
                     Status.UNAVAILABLE,
                     "the machines of group "
-                        + parts.id()
+                        + context.groupLabel()
                         + " have stopped on node "
-                        + context.node()
+                        + context.nodeLabel()
                         + ", and other nodes may have a newer state. Use another node");
             context.callbacks().execute(() -> result.completeExceptionally(refusal));
           }

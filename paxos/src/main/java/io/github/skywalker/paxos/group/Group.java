@@ -205,7 +205,8 @@ public final class Group {
             wiring,
             newMachines,
             versions,
-            clock.nanos());
+            clock.nanos(),
+            context.labels());
     Runnable take = () -> groupLoop().takeProposals();
     return new Proposals(
         context.options(),

@@ -105,7 +105,9 @@ public final class GroupCopies {
 
   private Optional<String> whyNotRemoved(List<Integer> leaving, Membership next, long needed) {
     Remainder remainder = remainder(leaving, idsOf(next), needed, this::heard);
-    return remainder.obstacle(Remainder.Step.REMOVE).map(remainder::explain);
+    return remainder
+        .obstacle(Remainder.Step.REMOVE)
+        .map(reason -> remainder.explain(reason, parts.context().labels()));
   }
 
   private static List<Integer> idsOf(Membership membership) {
@@ -170,10 +172,11 @@ public final class GroupCopies {
         leaving.stream().map(copies).toList(), remaining.stream().map(copies).toList(), needed);
   }
 
-  private static boolean decide(Remainder.Step step, Remainder remainder) {
+  private boolean decide(Remainder.Step step, Remainder remainder) {
     Optional<Remainder.Reason> obstacle = remainder.obstacle(step);
     if (obstacle.isPresent() && obstacle.get() != Remainder.Reason.BEHIND) {
-      throw new NodeException(Status.UNAVAILABLE, remainder.explain(obstacle.get()));
+      throw new NodeException(
+          Status.UNAVAILABLE, remainder.explain(obstacle.get(), parts.context().labels()));
     }
     return obstacle.isEmpty();
   }

@@ -121,7 +121,10 @@ public final class GroupOpener {
     String lost = store.damageOf(group.id());
     if (isNew && lost != null) {
       throw new DamagedException(
-          lost + " Group " + group.id() + " may have been removed from this node for good.");
+          lost
+              + " Group "
+              + services.labels().ofGroup(group.id())
+              + " may have been removed from this node for good.");
     }
     String unreadable = null;
     LogRecordCodec.@Nullable State state = null;
@@ -137,12 +140,11 @@ public final class GroupOpener {
     boolean returns = state != null && state.dropped();
     if (returns && originBoot == 0) {
       throw new IOException(
-          "Group "
-              + group.id()
-              + " was removed from node "
-              + node.self().nodeId()
-              + ", and ids of groups cannot be used again. Remove it from the options, or give the"
-              + " new group another id");
+          String.format(
+              "Group %s was removed from node %s, and ids of groups cannot be used again. Remove"
+                  + " it from the options, or give the new group another id",
+              services.labels().ofGroup(group.id()),
+              services.labels().ofNode(node.self().nodeId())));
     }
     Membership founding = FOUNDERS.intern(founding(state));
     // Without the founding membership, the remaining values cannot be executed.
@@ -159,7 +161,8 @@ public final class GroupOpener {
             services.peers().grants(),
             services.peers().clocks(),
             services.peers().shortages(),
-            services.limits().elections());
+            services.limits().elections(),
+            services.labels());
     GroupCheckpoints kept = listed != null ? listed : storage.checkpoints(group.id());
     Skips skips = kept == null ? Skips.NONE : StoredSkips.read(kept);
     DisputeState dispute = kept == null ? DisputeState.NONE : StoredDispute.read(kept);
@@ -262,16 +265,14 @@ public final class GroupOpener {
     }
     if (!given.members().isEmpty() && !BuiltInState.haveSameNodes(given, state.founding())) {
       throw new IOException(
-          "Group "
-              + group.id()
-              + " was founded with "
-              + state.founding().members()
-              + ", as the log of node "
-              + node.self().nodeId()
-              + " shows, but its options name "
-              + given.members()
-              + ". The founding membership never changes: use the one from the log. Later"
-              + " memberships are in the log, too");
+          String.format(
+              "Group %s was founded with %s, as the log of node %s shows, but its options name %s."
+                  + " The founding membership never changes: use the one from the log. Later"
+                  + " memberships are in the log, too",
+              services.labels().ofGroup(group.id()),
+              state.founding().members(),
+              services.labels().ofNode(node.self().nodeId()),
+              given.members()));
     }
     return state.founding();
   }
@@ -343,14 +344,14 @@ public final class GroupOpener {
       log.error(
           "Group {}: {} The lost records are not needed any more.",
           services.labels().ofGroup(group.id()),
-          services.labels().in(String.valueOf(found)));
+          found);
       return;
     }
     log.error(
         "Group {}: {} All votes that may be lost were for chosen values. The group learns the"
             + " instances from {} to {} again, and then votes on this node.",
         services.labels().ofGroup(group.id()),
-        services.labels().in(String.valueOf(found)),
+        found,
         from,
         hint);
     replica.learnAgain(hint);

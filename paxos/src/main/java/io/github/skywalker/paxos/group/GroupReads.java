@@ -191,13 +191,7 @@ public final class GroupReads {
     this.applier = applier;
     this.step = step;
     GroupOptions options = context.options();
-    this.places =
-        new Quota(
-            id -> "read barriers in group " + id,
-            options.id(),
-            options.maxPendingReads(),
-            0,
-            ofNode);
+    this.places = new Quota(options.id(), options.maxPendingReads(), 0, ofNode);
   }
 
   /**
@@ -223,7 +217,9 @@ public final class GroupReads {
     }
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
     if (!places.take(0)) {
-      return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
+      return CompletableFuture.failedFuture(
+          failure(
+              Status.OVERLOADED, places.refusal("read barriers in group " + context.groupLabel())));
     }
     CompletableFuture<@Nullable Object> future = newFuture(isOfLibrary);
     PendingRead read = new PendingRead(future, function, clock.nanos() + nanos, isOfLibrary);
@@ -488,8 +484,7 @@ public final class GroupReads {
   }
 
   private NodeException failure(Status status, String detail) {
-    return new NodeException(
-        status, context.labels().in("A read in group " + context.options().id() + ": " + detail));
+    return new NodeException(status, "A read in group " + context.groupLabel() + ": " + detail);
   }
 
   /** Returns for how long the present function has blocked the machines; 0 if none runs. */

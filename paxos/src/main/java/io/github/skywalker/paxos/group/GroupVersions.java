@@ -264,10 +264,13 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
         Maps.filterValues(nodes.supported, theirs -> !theirs.covers(wanted)).keySet();
     Set<Integer> absent = Sets.difference(nodes.absent, older);
     if (!older.isEmpty()) {
-      reasons.add("the nodes " + older + " lack that version");
+      reasons.add("the nodes " + services.labels().ofNodes(older) + " lack that version");
     }
     if (!absent.isEmpty()) {
-      reasons.add("the nodes " + absent + " are down, or do not vote in the group");
+      reasons.add(
+          "the nodes "
+              + services.labels().ofNodes(absent)
+              + " are down, or do not vote in the group");
     }
     if (view.membership().members().isEmpty()) {
       reasons.add("this node does not know the members yet");
@@ -305,7 +308,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   public @Nullable String firstRefusal(int machine) {
     if (isNew() && awaitsFirstRaise()) {
       return "the new group "
-          + options.id()
+          + services.labels().ofGroup(options.id())
           + " is about to rise to its first version, so try again";
     }
     int since = feedVersions.getOrDefault(machine, 0);
@@ -323,15 +326,13 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
       return null;
     }
     MachineVersions wanted = MachineVersions.of(Map.of(machine, required));
-    return "the proposal requires "
-        + wanted
-        + ", and group "
-        + options.id()
-        + " has version "
-        + reached
-        + ": "
-        + Objects.requireNonNullElse(
-            whyNotRising(view, nodes(view), wanted), "it is about to rise, so try again");
+    return String.format(
+        "the proposal requires %s, and group %s has version %s: %s",
+        wanted,
+        services.labels().ofGroup(options.id()),
+        reached,
+        Objects.requireNonNullElse(
+            whyNotRising(view, nodes(view), wanted), "it is about to rise, so try again"));
   }
 
   /**
@@ -340,7 +341,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
    */
   public @Nullable String lastingRefusal(ProposeOptions how) {
     GroupView view = status.view();
-    int machine = ProposalCheck.machineOf(options, how);
+    int machine = ProposalCheck.machineOf(options, how, services.labels());
     return view.leads()
             && view.versions().get(machine) < how.requiredVersion()
             && expected(view).get(machine) < how.requiredVersion()
@@ -360,13 +361,10 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     return reported.versions().supported().covers(needed)
         ? Optional.empty()
         : Optional.of(
-            "node "
-                + node
-                + " is too old for group "
-                + options.id()
-                + ", which has reached "
-                + needed
-                + ". Start the node with a release that has that version");
+            String.format(
+                "node %s is too old for group %s, which has reached %s. Start the node with a"
+                    + " release that has that version",
+                services.labels().ofNode(node), services.labels().ofGroup(options.id()), needed));
   }
 
   /** Returns why the group stays below the versions of this node; null if it does not. */

@@ -105,7 +105,7 @@ final class LifeEffects implements LifeEffect.Handler {
         context.groupLabel(),
         context.nodeLabel(),
         fault.cause(),
-        context.labels().in(fault.detail()),
+        fault.detail(),
         advice);
     context.observer().repairing(group, fault.cause(), fault.detail());
   }
@@ -129,10 +129,7 @@ final class LifeEffects implements LifeEffect.Handler {
   @Override
   public void warn(LifeEffect.Warn effect) {
     log.error(
-        "Group {} on node {}: {}.",
-        context.groupLabel(),
-        context.nodeLabel(),
-        context.labels().in(effect.warning()));
+        "Group {} on node {}: {}.", context.groupLabel(), context.nodeLabel(), effect.warning());
   }
 
   @Override
@@ -141,7 +138,7 @@ final class LifeEffects implements LifeEffect.Handler {
         "Group {} stops on node {}: {}.",
         context.groupLabel(),
         context.nodeLabel(),
-        context.labels().in(effect.reason()));
+        effect.reason());
     outcomes.tellHalted(effect.reason());
   }
 

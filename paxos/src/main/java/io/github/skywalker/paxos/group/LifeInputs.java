@@ -31,7 +31,8 @@ final class LifeInputs {
         hasDisk,
         options.machines().stream().allMatch(machine -> machine.checkpoint().isPresent()),
         options.machines().stream().allMatch(MachineCalls::canDiscard),
-        options.retryPeriod().toNanos());
+        options.retryPeriod().toNanos(),
+        context.labels());
   }
 
   static Situation situation(ReplicaParts parts, @Nullable GroupCheckpoints kept) {

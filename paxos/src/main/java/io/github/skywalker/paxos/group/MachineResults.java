@@ -146,7 +146,7 @@ final class MachineResults implements ApplyListener {
   /** A machine refuses a command alike on all replicas, so only the detail can name the cause. */
   private String fullDisks() {
     if (answers.isEmpty()) {
-      fullDisks = shortages.disks().describe(status.view().membership());
+      fullDisks = shortages.disks().describe(status.view().membership(), labels());
     }
     return fullDisks;
   }
@@ -249,7 +249,11 @@ final class MachineResults implements ApplyListener {
   @Override
   public void machineFailed(MachineFailure failure) {
     MachineFailure last = life.view().failure();
-    boolean isLogged = last != null && last.describe().equals(failure.describe());
+    boolean isLogged =
+        last != null
+            && last.instance() == failure.instance()
+            && last.machine() == failure.machine()
+            && last.problem().equals(failure.problem());
     noteFailure(failure.instance(), isLogged ? null : failure.thrown());
     // Its callers get the reason next.
     life.stepAtOnce(

@@ -26,7 +26,10 @@ record MasterTransfers(ReplicaParts parts, Consumer<Event> core) {
     if (hung.contains(successor) && parts.view().leads()) { // Rule N9.
       ProposeResult refusal =
           ProposeResult.of(
-              Status.NOT_CAUGHT_UP, "the machines of node " + successor + " hang or have stopped");
+              Status.NOT_CAUGHT_UP,
+              "the machines of node "
+                  + context.labels().ofNode(successor)
+                  + " hang or have stopped");
       Executor executor =
           callback instanceof LibraryCallback ? context.loop() : context.callbacks();
       executor.execute(() -> callback.done(refusal));

@@ -355,7 +355,7 @@ final class OutcomeHandler implements Outcome.Handler {
           "Group {} halts on node {}: {}.",
           labels().ofGroup(options.id()),
           labels().ofNode(node),
-          labels().in(outcome.reason()));
+          outcome.reason());
     }
     parts.announce().run(); // Tells the peers that the group has ended on this node.
     parts.reads().end(Status.HALTED, outcome.reason());
@@ -378,7 +378,7 @@ final class OutcomeHandler implements Outcome.Handler {
             + " nodes are not affected.",
         labels().ofGroup(options.id()),
         labels().ofNode(node),
-        labels().in(why));
+        why);
     parts.announce().run(); // Tells the peers that this node does not vote.
     tellHalted(why);
   }
@@ -387,7 +387,7 @@ final class OutcomeHandler implements Outcome.Handler {
     tell(
         "group listener",
         options.groupListeners(),
-        listener -> listener.halted(options.id(), labels().in(reason)));
+        listener -> listener.halted(options.id(), reason));
   }
 
   /** Calls the listeners of one kind: those of users after all earlier values are applied. */

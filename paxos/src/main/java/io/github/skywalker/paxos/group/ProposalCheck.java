@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.QueueLimit;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RoomLine;
@@ -98,6 +99,7 @@ public final class ProposalCheck {
   }
 
   private final int node;
+  private final Labels labels;
   private final GroupOptions options;
   private final boolean isWitness;
   private final Facts facts;
@@ -132,7 +134,9 @@ public final class ProposalCheck {
       Facts facts,
       NewMachines newMachines,
       VersionCheck versions,
-      long now) {
+      long now,
+      Labels labels) {
+    this.labels = labels;
     this.node = node;
     this.options = options;
     this.isWitness = NoMachine.isIn(options);
@@ -145,12 +149,7 @@ public final class ProposalCheck {
             .map(StateMachine::machineId)
             .collect(Collectors.toUnmodifiableSet());
     this.pending =
-        new Quota(
-            id -> "proposals in group " + id,
-            options.id(),
-            options.maxPendingProposals(),
-            options.maxPendingBytes(),
-            ofNode);
+        new Quota(options.id(), options.maxPendingProposals(), options.maxPendingBytes(), ofNode);
     this.ofNode = ofNode;
     this.queue = new QueueLimit(SHORT_WAIT_NANOS, now);
   }
@@ -160,10 +159,12 @@ public final class ProposalCheck {
    *
    * @param isClosed whether the node is closed; if not, the group is not open on it
    */
-  public static ProposeResult notOpen(int node, int group, boolean isClosed) {
+  public static ProposeResult notOpen(int node, int group, boolean isClosed, Labels labels) {
     return ProposeResult.of(
         Status.INVALID_NODE,
-        isClosed ? "the node was closed" : "group " + group + " is not open on node " + node);
+        isClosed
+            ? "the node was closed"
+            : "group " + labels.ofGroup(group) + " is not open on node " + labels.ofNode(node));
   }
 
   /**
@@ -193,7 +194,7 @@ public final class ProposalCheck {
       return null;
     }
     queue.refused(now);
-    return queue.refusal(GroupKey.of(options.id()));
+    return queue.refusal(GroupKey.of(options.id()), labels);
   }
 
   private long shortWaitNanos() {
@@ -270,7 +271,7 @@ public final class ProposalCheck {
   private @Nullable ProposeResult refusal(int bytes, ProposeOptions how) {
     GroupView now = facts.viewForUsers();
     if (isWitness) {
-      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
+      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
     }
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
@@ -286,8 +287,8 @@ public final class ProposalCheck {
     if (bytes > options.maxProposalBytes()) {
       return tooLarge(bytes);
     }
-    int machine = machineOf(options, how);
-    String notEverywhere = newMachines.refusal(machine, now.membership());
+    int machine = machineOf(options, how, labels);
+    String notEverywhere = newMachines.refusal(machine, now.membership(), labels);
     if (notEverywhere != null) {
       return ProposeResult.of(Status.UNAVAILABLE, notEverywhere);
     }
@@ -324,7 +325,11 @@ public final class ProposalCheck {
 
   /** Like {@link #accept}, with only the last rule. */
   @Nullable ProposeResult takePlace(int bytes) {
-    return pending.take(bytes) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
+    return pending.take(bytes)
+        ? null
+        : ProposeResult.of(
+            Status.OVERLOADED,
+            pending.refusal("proposals in group " + labels.ofGroup(options.id())));
   }
 
   /**
@@ -338,7 +343,9 @@ public final class ProposalCheck {
   /** Like {@link #acceptBuiltIn}, for a step of the feed that a machine may execute. */
   @Nullable ProposeResult acceptStep(int machine, int bytes) {
     String obstacle =
-        awaitsTime() ? NO_TIME : newMachines.refusal(machine, facts.viewForUsers().membership());
+        awaitsTime()
+            ? NO_TIME
+            : newMachines.refusal(machine, facts.viewForUsers().membership(), labels);
     if (obstacle != null) {
       return ProposeResult.of(Status.UNAVAILABLE, obstacle);
     }
@@ -349,7 +356,7 @@ public final class ProposalCheck {
   private @Nullable ProposeResult acceptAtMember(int bytes) {
     GroupView now = facts.viewForUsers();
     if (isWitness) {
-      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
+      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(labels.ofNode(node)));
     }
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
@@ -413,13 +420,13 @@ public final class ProposalCheck {
    *
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
-  static int machineOf(GroupOptions options, ProposeOptions how) {
+  static int machineOf(GroupOptions options, ProposeOptions how, Labels labels) {
     if (how.machineId().isEmpty()
         ? options.machines().size() > 1
         : !hasMachine(options, how.machineId().getAsInt())) {
       throw new IllegalArgumentException(
           "ProposeOptions.machineId: group "
-              + options.id()
+              + labels.ofGroup(options.id())
               + " has the machines "
               + options.machines().stream().map(StateMachine::machineId).toList()
               + "; name one of them");
@@ -449,9 +456,9 @@ public final class ProposalCheck {
         Status.INVALID_NODE,
         now.master(),
         "node "
-            + node
+            + labels.ofNode(node)
             + " follows group "
-            + options.id()
+            + labels.ofGroup(options.id())
             + " and is not a member; propose on one of the members "
             + membership.members()
             + " (membership version "
@@ -464,9 +471,9 @@ public final class ProposalCheck {
         Status.OVERLOADED,
         now.pendingProposals()
             + " proposals of node "
-            + node
+            + labels.ofNode(node)
             + " in group "
-            + options.id()
+            + labels.ofGroup(options.id())
             + " are not executed yet; at most "
             + options.maxPendingProposals());
   }
@@ -475,7 +482,7 @@ public final class ProposalCheck {
     return ProposeResult.of(
         Status.TOO_LARGE,
         "a proposal in group "
-            + options.id()
+            + labels.ofGroup(options.id())
             + " has at most "
             + options.maxProposalBytes()
             + " bytes; got "
@@ -486,7 +493,7 @@ public final class ProposalCheck {
     return ProposeResult.of(
         Status.OVERLOADED,
         "the machines of group "
-            + options.id()
+            + labels.ofGroup(options.id())
             + " have not applied "
             + unapplied
             + " bytes that were decided; at most "

@@ -60,10 +60,9 @@ record Questions(GroupContext context, Applier applier) {
     NodeException why =
         new NodeException(
             Captures.concernsState(failed) ? Status.UNAVAILABLE : status,
-            "The machine of group "
-                + context.options().id()
-                + " has not answered the query: "
-                + ExceptionText.of(failed));
+            String.format(
+                "The machine of group %s has not answered the query: %s",
+                context.groupLabel(), ExceptionText.of(failed)));
     why.initCause(failed);
     return why;
   }
@@ -81,7 +80,7 @@ record Questions(GroupContext context, Applier applier) {
   NodeException refusalOfWitness() {
     return new NodeException(
         Status.INVALID_NODE,
-        "A read in group " + context.options().id() + ": " + NoMachine.refusal(context.node()));
+        "A read in group " + context.groupLabel() + ": " + NoMachine.refusal(context.nodeLabel()));
   }
 
   private NodeException noSuchMachine(OptionalInt machineId) {
@@ -90,7 +89,7 @@ record Questions(GroupContext context, Applier applier) {
             .filter(QueryMachine.class::isInstance)
             .map(StateMachine::machineId)
             .toList();
-    int group = context.options().id();
+    String group = context.groupLabel();
     return new NodeException(
         Status.CONFLICT,
         others.isEmpty()

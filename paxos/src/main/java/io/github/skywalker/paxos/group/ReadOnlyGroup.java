@@ -221,11 +221,11 @@ public final class ReadOnlyGroup implements GroupMembers {
         newestCheckpoint(),
         Math.max(0, now.chosenUpTo() - deletedUpTo()),
         Optional.ofNullable(checkpointing == null ? null : checkpointing.fetchProgress()),
-        Optional.ofNullable(now.haltReason()).map(labels::in),
+        Optional.ofNullable(now.haltReason()),
         watch.blocked(),
         Version.CURRENT,
         life.state(),
         life.needsRestart(),
-        Optional.ofNullable(life.dispute().describe()));
+        Optional.ofNullable(life.dispute().describe(labels)));
   }
 }

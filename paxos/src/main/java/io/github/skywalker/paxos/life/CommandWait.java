@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -17,6 +18,7 @@ final class CommandWait {
 
   private MachineFailure failure;
   private final long since;
+  private final Labels labels;
   private String reason;
   private boolean provesDamage;
 
@@ -32,12 +34,13 @@ final class CommandWait {
   private boolean isConfirmed;
   private boolean failsOnMajority;
 
-  CommandWait(MachineFailure failure, boolean provesDamage, Situation now) {
+  CommandWait(MachineFailure failure, boolean provesDamage, Situation now, Labels labels) {
+    this.labels = labels;
     this.provesDamage = provesDamage;
     this.failure = failure;
     this.shortageAdvice = shortageAdvice(failure);
     this.since = now.nanos();
-    this.reason = failure.describe() + advice(failure, now.hasFormat());
+    this.reason = failure.describe(labels) + advice(failure, now.hasFormat());
   }
 
   private static String shortageAdvice(MachineFailure failure) {
@@ -59,7 +62,7 @@ final class CommandWait {
         : ";";
   }
 
-  private static String advice(MachineFailure failure, boolean canSkip) {
+  private String advice(MachineFailure failure, boolean canSkip) {
     String mend =
         localAdvice(failure)
             + " all nodes execute the same value, so the group probably halts on each of them";
@@ -70,7 +73,9 @@ final class CommandWait {
         + ". Deploy a corrected machine"
         + (failure.commands().isEmpty()
             ? ""
-            : ", or skip the command: see \"skywalker failed-command " + failure.group() + '"');
+            : ", or skip the command: see \"skywalker failed-command "
+                + labels.asArgument(failure.group())
+                + '"');
   }
 
   /** Notes that an attempt has failed at the same instance, perhaps for another cause. */
@@ -78,7 +83,7 @@ final class CommandWait {
     provesDamage = isProof;
     failure = next;
     shortageAdvice = shortageAdvice(next);
-    reason = next.describe() + advice(next, true);
+    reason = next.describe(labels) + advice(next, true);
   }
 
   MachineFailure failure() {
@@ -92,9 +97,9 @@ final class CommandWait {
             + (shortageAdvice.isEmpty() ? ". Either" : shortageAdvice + " either")
             + " state may be the wrong one. Remove the cause; only if that node is right,"
             + " take its state with \"skywalker resolve-dispute "
-            + failure.group()
+            + labels.asArgument(failure.group())
             + " "
-            + executor
+            + labels.ofNode(executor)
             + '"';
   }
 
@@ -142,6 +147,9 @@ final class CommandWait {
   }
 
   String describeDifference() {
-    return failure.describe() + "; node " + executor + " has executed this instance";
+    return failure.describe(labels)
+        + "; node "
+        + labels.ofNode(executor)
+        + " has executed this instance";
   }
 }

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.util.Labels;
 
 /**
  * The vote and the state of one replica, as {@link Remainder} counts them.
@@ -61,9 +62,9 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
     return isIntact() || (isImpaired() && condition != StateCondition.FAULTY);
   }
 
-  String describe() {
+  String describe(Labels labels) {
     return "node "
-        + node
+        + labels.ofNode(node)
         + switch (condition) {
           case INTACT -> votes ? " works" : " does not vote, or lags";
           case STOPPED -> " has machines that hang or have stopped";

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -195,13 +196,15 @@ public record DisputeState(
   }
 
   /** Describes the dispute, in the same words for all groups; null if there is none. */
-  public @Nullable String describe() {
+  public @Nullable String describe(Labels labels) {
     if (evidence == null) {
       return null;
     }
     List<Integer> minority = evidence.nodes().stream().filter(evidence::outvotes).toList();
     return "the states of the replicas differ"
-        + (minority.isEmpty() ? "" : ", and those on the nodes " + minority + " serve nothing")
+        + (minority.isEmpty()
+            ? ""
+            : ", and those on the nodes " + labels.ofNodes(minority) + " serve nothing")
         + ". All states are kept. See \"skywalker dispute GROUP\", and name the right one with"
         + " \"skywalker resolve-dispute GROUP NODE\"";
   }

@@ -164,7 +164,7 @@ public final class Life {
         state == State.REBUILDING && rebuild != null ? rebuild.wanted() : 0,
         claim != null,
         hasTold,
-        warning != null ? warning : dispute.waiters().describe(),
+        warning != null ? warning : dispute.waiters().describe(setup.labels()),
         rebuild != null && rebuild.keepsFiles(),
         state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
         replayUpTo,
@@ -179,7 +179,7 @@ public final class Life {
     } else if (rebuild != null) {
       return rebuild.describe() + last;
     }
-    return dispute.isOutvoted() ? dispute.describe() : null;
+    return dispute.isOutvoted() ? dispute.describe(setup.labels()) : null;
   }
 
   /** Rule H1. */
@@ -230,7 +230,7 @@ public final class Life {
       hasStarted = true;
       replayUpTo = now.chosenUpTo();
       if (dispute.isOpen()) {
-        out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe())));
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe(setup.labels()))));
       }
       boolean isOnlySource =
           dispute.decision().keepers().equals(List.of(setup.node()))
@@ -272,7 +272,7 @@ public final class Life {
       }
       failure = thrown;
       failedAt = now.nanos();
-      wait = new CommandWait(thrown, provesDamage, now);
+      wait = new CommandWait(thrown, provesDamage, now, setup.labels());
       setWaiters(dispute.waiters().without(each -> each.instance() == thrown.instance()));
       if (!now.hasFormat()) { // Rule K1.
         end(wait.reason());
@@ -296,7 +296,7 @@ public final class Life {
         attempts.pause(backoff.next());
         proceed();
       } else {
-        retry(thrown.describe());
+        retry(thrown.describe(setup.labels()));
       }
     }
 
@@ -325,7 +325,7 @@ public final class Life {
       if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
         machineFailed(cause, false);
       } else {
-        applyFailed(cause.describe());
+        applyFailed(cause.describe(setup.labels()));
       }
     }
 
@@ -484,7 +484,7 @@ public final class Life {
         overrule();
         proceed();
       } else if (next.isOpen() && (!before.isOpen() || next.standing() != before.standing())) {
-        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(setup.labels()))));
         stepBegan();
       } else if (isDecided && !next.isOpen() && hasRunningState()) {
         out.add(new LifeEffect.Preserve(Output.NO_TICKET)); // A replay may yield another state.
@@ -543,7 +543,7 @@ public final class Life {
     }
 
     private void overrule() {
-      StateFault fault = StateFault.ofDecision(dispute.decision(), wait != null);
+      StateFault fault = StateFault.ofDecision(dispute.decision(), wait != null, setup.labels());
       if (!setup.hasDisk()) {
         end(fault.detail() + ", and a node without a data directory cannot fetch it");
         return;
@@ -791,7 +791,7 @@ public final class Life {
                   "the disk has no room for a checkpoint of "
                       + offer.bytes()
                       + " bytes beside the present state, which the nodes "
-                      + others
+                      + setup.labels().ofNodes(others)
                       + " hold too"))
           .deleteFirst();
       proceed();

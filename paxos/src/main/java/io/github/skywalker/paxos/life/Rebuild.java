@@ -103,7 +103,9 @@ final class Rebuild {
   static Rebuild ofOwnState(Setup setup, Output out, MachineFailure failure) {
     Rebuild attempts =
         new Rebuild(
-            setup, out, StateFault.ofMachines(RepairCause.FAILED_MACHINE, failure.describe()));
+            setup,
+            out,
+            StateFault.ofMachines(RepairCause.FAILED_MACHINE, failure.describe(setup.labels())));
     attempts.mustKeepSuspect = false;
     attempts.keepsFiles = true;
     attempts.upTo = failure.instance();
@@ -378,7 +380,7 @@ final class Rebuild {
                   : ". The machines have stopped";
           case AWAITING_MACHINES ->
               ". Group "
-                  + setup.group()
+                  + setup.labels().ofGroup(setup.group())
                   + " needs new machines on this node. A managed group gets them by itself. For"
                   + " a static group, restart the node";
           case STARTING, LOADING, COMPLETE -> ". The machines are loading their state";

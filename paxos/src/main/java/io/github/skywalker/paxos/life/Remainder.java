@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -128,11 +129,11 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
   }
 
   /** Describes an obstacle, the replicas that cause it, and its remedy. */
-  public String explain(Reason reason) {
+  public String explain(Reason reason, Labels labels) {
     String causes =
         Stream.concat(leaving.stream(), remaining.stream())
             .filter(copy -> !copy.isIntact() || !copy.votes())
-            .map(Copy::describe)
+            .map(copy -> copy.describe(labels))
             .collect(Collectors.joining("; "));
     return reason.problem + (causes.isEmpty() ? "" : " (" + causes + ")") + ". " + reason.advice;
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.life;
 
+import io.github.skywalker.util.Labels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,8 @@ public record Setup(
     boolean hasDisk,
     boolean hasCheckpoints,
     boolean canDiscard,
-    long retryNanos) {
+    long retryNanos,
+    Labels labels) {
 
   /** The source of the machines. */
   public enum Origin {

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.util.Labels;
 import java.util.Arrays;
 
 /**
@@ -39,10 +40,12 @@ public record StateFault(RepairCause cause, String detail, String mark) {
   }
 
   /** Returns the fault of a replica against which an operator has decided. Rule H9. */
-  static StateFault ofDecision(Decision decision, boolean hasFailed) {
+  static StateFault ofDecision(Decision decision, boolean hasFailed, Labels labels) {
     return new StateFault(
         hasFailed ? RepairCause.FAILED_MACHINE : RepairCause.DIFFERENT_STATE,
-        "an operator has named the state of node " + decision.node() + " as the right one",
+        "an operator has named the state of node "
+            + labels.ofNode(decision.node())
+            + " as the right one",
         OVERRULED_MARK);
   }
 

@@ -1,15 +1,18 @@
 package io.github.skywalker.paxos.life;
 
+import io.github.skywalker.util.Labels;
 import java.util.Objects;
 
 /**
  * Surveys the {@link Waiters} of a replica while there are any, and reports silent ones. Rule K7.
  */
 final class WaiterWatch {
+  private final Labels labels;
   private final Output out;
   private final Polls polls;
 
   WaiterWatch(Setup setup, Output out) {
+    this.labels = setup.labels();
     this.out = out;
     this.polls = new Polls(setup, out);
   }
@@ -35,7 +38,7 @@ final class WaiterWatch {
   Waiters surveyed(Waiters before, Survey survey, Situation now) {
     Waiters next = before.after(survey, now.newestCheckpoint());
     if (next.hasSilentOne() && !before.hasSilentOne()) {
-      out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe())));
+      out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(labels))));
     }
     if (next.isEmpty()) {
       polls.end();

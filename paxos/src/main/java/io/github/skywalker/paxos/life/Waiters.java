@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.life;
 
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,12 +74,12 @@ public record Waiters(List<Waiter> all) {
   }
 
   /** Describes the silent replicas, in the same words for all groups; null if there are none. */
-  @Nullable String describe() {
+  @Nullable String describe(Labels labels) {
     List<Integer> silent = without(each -> !each.isSilent).nodes();
     return silent.isEmpty()
         ? null
         : "the replicas on the nodes "
-            + silent
+            + labels.ofNodes(silent)
             + " have waited at a command, and do not answer. They may have the only right state, so"
             + " the log stays, and no replica is moved. Start these nodes. If their states are lost"
             + " or wrong, name another one with \"skywalker resolve-dispute GROUP NODE\"";

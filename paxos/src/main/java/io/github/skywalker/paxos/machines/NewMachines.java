@@ -9,6 +9,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -308,7 +309,7 @@ public final class NewMachines {
    *
    * @param members the present membership; empty if it is unknown
    */
-  public @Nullable String refusal(int machine, Membership members) {
+  public @Nullable String refusal(int machine, Membership members, Labels labels) {
     if (!unproven.contains(machine)) {
       return null;
     }
@@ -322,12 +323,12 @@ public final class NewMachines {
     return "machine "
         + machine
         + " is new in group "
-        + group
+        + labels.ofGroup(group)
         + ", and takes no proposals until all members have it. "
         + (without.isEmpty()
             ? "This node does not know the members yet"
             : "Nodes "
-                + without
+                + labels.ofNodes(without)
                 + " do not have it, or have not been connected since this node was started. Start"
                 + " them with the machine in the options of the group");
   }

@@ -158,7 +158,7 @@ final class Arrival {
 
   private String describe(int group) {
     CatalogGroup row = view.catalog().group(group);
-    String prefix = "this node is new, and groups such as " + group;
+    String prefix = "this node is new, and groups such as " + view.labels().ofGroup(group);
     if (view.catalog().isPaused()) {
       return prefix + " cannot move to it. Moves are paused; run \"skywalker resume-moves\"";
     } else if (row != null && isDisputed(row)) {

@@ -26,6 +26,7 @@ import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
 import io.github.skywalker.util.CallbackFuture;
+import io.github.skywalker.util.Labeling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -226,13 +227,17 @@ final class CatalogCalls implements Catalog {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.INVALID_NODE,
-              "Node " + view.self() + " is not a member of a static group " + id));
+              String.format(
+                  "Node %s is not a member of a static group %s",
+                  view.selfLabel(), view.labels().ofGroup(id))));
     }
     if (!group.options().useMaster() || !group.forwards()) {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.CONFLICT,
-              "Group " + id + " needs GroupOptions.useMaster and forwardToMaster"));
+              "Group "
+                  + view.labels().ofGroup(id)
+                  + " needs GroupOptions.useMaster and forwardToMaster"));
     }
     GroupView replica = group.view();
     List<Integer> members = Members.idsOf(replica.membership());
@@ -263,7 +268,7 @@ final class CatalogCalls implements Catalog {
   public CompletableFuture<Void> moveReplica(String name, int from, int to) {
     if (from == to) {
       throw new IllegalArgumentException(
-          "A move needs two different nodes; got node " + to + " twice");
+          "A move needs two different nodes; got node " + view.labels().ofNode(to) + " twice");
     }
     MoveReplica move =
         MoveReplica.newBuilder()
@@ -290,7 +295,10 @@ final class CatalogCalls implements Catalog {
       throw new NodeException(
           Status.UNAVAILABLE,
           ManualMove.refusal(
-              group, "node " + to + " is down, or cannot write its log. Choose another node"));
+              group,
+              "node "
+                  + view.labels().ofNode(to)
+                  + " is down, or cannot write its log. Choose another node"));
     }
     if (!view.hasMajority(group)) {
       throw new NodeException(
@@ -306,7 +314,7 @@ final class CatalogCalls implements Catalog {
           ManualMove.refusal(
               group,
               "node "
-                  + to
+                  + view.labels().ofNode(to)
                   + " is a witness, and fewer than two full replicas would work. Start its"
                   + " members"));
     }
@@ -348,7 +356,7 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public String withNames(String text) {
-    return view.labels().in(text);
+    return Labeling.apply(view.labels(), text);
   }
 
   @Override

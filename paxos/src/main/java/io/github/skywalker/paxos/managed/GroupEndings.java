@@ -159,11 +159,9 @@ final class GroupEndings {
     if (canContinue(row, seen)) {
       throw new NodeException(
           Status.CONFLICT,
-          "the group \""
-              + row.getName()
-              + "\" has a majority, and needs no recovery: its members "
-              + seen.voters(row)
-              + " vote");
+          String.format(
+              "the group \"%s\" has a majority, and needs no recovery: its members %s vote",
+              row.getName(), view.labels().ofNodes(seen.voters(row))));
     }
     for (int member : row.getMembersList()) {
       // That replica may be the newest one, or may complete the majority.
@@ -171,7 +169,7 @@ final class GroupEndings {
         throw new NodeException(
             Status.UNAVAILABLE,
             "node "
-                + member
+                + view.labels().ofNode(member)
                 + " runs, but has not opened its replica of the group \""
                 + row.getName()
                 + "\". Wait until it has, or look for the cause in its log. To give up that"
@@ -185,7 +183,7 @@ final class GroupEndings {
           "no running node has a working replica of the group \""
               + row.getName()
               + "\". Start or repair one of the nodes "
-              + view.catalog().fullMembers(row)
+              + view.labels().ofNodes(view.catalog().fullMembers(row))
               + ", or delete the group"
               + (view.rolesOf(row).hasWitness() ? ". A witness has no state to recover" : ""));
     }
@@ -275,7 +273,7 @@ final class GroupEndings {
                     "the group \""
                         + row.getName()
                         + "\" was not deleted: the nodes "
-                        + cutOff
+                        + view.labels().ofNodes(cutOff)
                         + " do not answer, and may still serve it. Repeat the call when they have"
                         + " returned. If they are lost for good, drain them first");
               }
@@ -415,7 +413,7 @@ final class GroupEndings {
                       node -> seen.runs(node) && !seen.hasEnded(node, group.id(), catalogInstance));
       return isPatient || open.size() >= group.majority()
           ? "the nodes "
-              + open
+              + view.labels().ofNodes(open)
               + " have not closed their replicas. If they are switched off for good, nothing is"
               + " left to do"
           : null;

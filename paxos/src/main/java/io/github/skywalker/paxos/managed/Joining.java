@@ -565,7 +565,7 @@ final class Joining {
       log.info(
           "Node {} waits for a node of its cluster, or for empty nodes at all join addresses: {}.",
           resources.options().self(),
-          resources.labels().in(reason));
+          reason);
     }
   }
 

@@ -25,7 +25,7 @@ record RequiredGroups(Collection<String> names, ClusterView view, Outages outage
         return "the required group \""
             + name
             + "\" has no majority, because its members "
-            + missing
+            + view.labels().ofNodes(missing)
             + " do not vote"
             + (outages.mayAdviseRecovery(missing)
                 ? ". Start them. If they are lost for good, run \"skywalker recover-group\""

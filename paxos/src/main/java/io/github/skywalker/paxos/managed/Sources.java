@@ -58,7 +58,10 @@ final class Sources {
       }
       return CompletableFuture.failedFuture(
           new NodeException(
-              Status.UNAVAILABLE, "no majority of its members " + row.getMembersList() + " votes"));
+              Status.UNAVAILABLE,
+              "no majority of its members "
+                  + view.labels().ofNodes(row.getMembersList())
+                  + " votes"));
     }
     int leader = view.leader(row);
     List<Integer> members = view.catalog().fullMembers(row);

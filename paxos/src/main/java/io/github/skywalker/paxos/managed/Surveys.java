@@ -119,9 +119,9 @@ final class Surveys {
       throw new NodeException(
           Status.UNAVAILABLE,
           "node "
-              + view.self()
+              + view.selfLabel()
               + " may be cut off: the members "
-              + silent
+              + view.labels().ofNodes(silent)
               + " of the catalog have not answered it. Repeat the call on another node");
     }
     return answers;

@@ -94,7 +94,7 @@ final class Trials {
     }
     String obstacle = whyNotPassed(trial);
     if (obstacle != null) {
-      return prefix + "It tries group " + trial.group + ": " + obstacle;
+      return prefix + "It tries group " + view.labels().ofGroup(trial.group) + ": " + obstacle;
     }
     running.remove(type);
     passed.add(type);

@@ -133,9 +133,8 @@ public final class GroupRegistry {
 
   /** Returns the error message for a group that is not open. */
   public String notOpen(int group) {
-    return resources
-        .labels()
-        .in(ProposalCheck.notOpen(options.self().nodeId(), group, false).detail());
+    return ProposalCheck.notOpen(options.self().nodeId(), group, false, resources.labels())
+        .detail();
   }
 
   /* Opening. */
@@ -308,7 +307,9 @@ public final class GroupRegistry {
   private Group openNew(GroupOptions group) throws IOException {
     if (removed.contains(group.id())) {
       throw new IOException(
-          "Group " + group.id() + " was removed from this node. Give the new group another id");
+          "Group "
+              + resources.labels().ofGroup(group.id())
+              + " was removed from this node. Give the new group another id");
     }
     return opener(group).open(true);
   }
@@ -349,7 +350,10 @@ public final class GroupRegistry {
   /** Throws unless a group can be opened now. Thread: the loop that opens it. */
   void requireOpenable(int group) throws IOException {
     if (isClosed() || open.containsKey(group)) {
-      throw new IOException("Group " + group + " is open already, or the node is being closed");
+      throw new IOException(
+          "Group "
+              + resources.labels().ofGroup(group)
+              + " is open already, or the node is being closed");
     }
     String excluded = peers.exclusion.reason();
     if (excluded != null) {
@@ -396,15 +400,18 @@ public final class GroupRegistry {
       return failed(
           Status.NOT_CAUGHT_UP,
           "The members of group "
-              + group
+              + resources.labels().ofGroup(group)
               + " may still need the vote of node "
-              + options.self().nodeId()
+              + resources.labels().ofNode(options.self().nodeId())
               + " for its own removal. Try again when the group has chosen another value");
     }
     Optional<String> obstacle = found.copies().whyNotDeleted();
     if (obstacle.isPresent()) {
       return failed(
-          Status.NOT_CAUGHT_UP, "Group " + group + " is not removed, because " + obstacle.get());
+          Status.NOT_CAUGHT_UP,
+          String.format(
+              "Group %s is not removed, because %s",
+              resources.labels().ofGroup(group), obstacle.get()));
     }
     if (!forget(found)) {
       return failed(Status.INVALID_NODE, notOpen(group));
@@ -426,10 +433,9 @@ public final class GroupRegistry {
     NodeException why =
         new NodeException(
             Status.HALTED,
-            "The removal of group "
-                + group
-                + " could not be written: "
-                + ExceptionText.rawMessage(failed));
+            String.format(
+                "The removal of group %s could not be written: %s",
+                resources.labels().ofGroup(group), ExceptionText.rawMessage(failed)));
     resources.loops().callbacks().execute(() -> done.completeExceptionally(why));
   }
 

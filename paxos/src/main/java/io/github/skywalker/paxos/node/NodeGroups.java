@@ -252,7 +252,8 @@ public final class NodeGroups {
   private CompletableFuture<ProposeResult> handOver(int group, int successor) {
     Group found = open.get(group);
     return found == null
-        ? CompletableFuture.completedFuture(ProposalCheck.notOpen(resources.nodeId(), group, false))
+        ? CompletableFuture.completedFuture(
+            ProposalCheck.notOpen(resources.nodeId(), group, false, resources.labels()))
         : found.transferMaster(successor);
   }
 

@@ -124,7 +124,7 @@ public final class NodeMonitors {
         List.of(
             ReadOnlyGroup::versionWarning,
             group -> group.life().warning(),
-            group -> group.life().dispute().describe(),
+            group -> group.life().dispute().describe(resources.labels()),
             group -> group.status().hangs() ? HANGS : null,
             witnessLog::warning);
     this.withWarnings =
@@ -140,7 +140,8 @@ public final class NodeMonitors {
             links::links,
             peers.grants,
             clock,
-            changes.subscribe("missing replicas").withProgress().dependingOn(facts));
+            changes.subscribe("missing replicas").withProgress().dependingOn(facts),
+            resources.labels());
     this.health =
         new HealthCheck(
             resources,
@@ -151,10 +152,10 @@ public final class NodeMonitors {
             replicas,
             this::warnings,
             peers.network);
-    this.warningLog = new WarningLog(replicas::warnings, clock, resources.labels());
+    this.warningLog = new WarningLog(replicas::warnings, clock);
     this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
     this.service = new ServiceMonitor(health::findings, clock, resources.labels());
-    this.start = new StartProgress(health::findings, groups::size, clock, resources.labels());
+    this.start = new StartProgress(health::findings, groups::size, clock);
     long settledAt = clock.nanos() + SETTLING_NANOS;
     boolean isStatic = resources.options().managed().isEmpty();
     this.isSizeKnown = () -> isStatic && clock.nanos() - settledAt > 0;

@@ -50,7 +50,7 @@ final class CatalogEffects {
             rows,
             List.of(
                 "These are only the groups of node "
-                    + node.self().nodeId()
+                    + Names.of(node)
                     + ". \"placement\" lists all managed groups, and --node selects another"
                     + " node."));
   }

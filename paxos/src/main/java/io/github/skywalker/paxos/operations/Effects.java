@@ -251,7 +251,9 @@ final class Effects {
       return CompletableFuture.completedFuture(
           ControlResult.of(
               Status.CONFLICT,
-              "node " + self + " is a member of the group. Remove it from the membership first"));
+              "node "
+                  + Names.of(node)
+                  + " is a member of the group. Remove it from the membership first"));
     }
     return node.control()
         .local()

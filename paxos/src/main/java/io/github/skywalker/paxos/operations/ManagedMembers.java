@@ -10,6 +10,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -181,12 +182,13 @@ final class ManagedMembers {
   }
 
   private List<Row> rows() {
+    Labels labels = RowLabels.of(catalog);
     SortedMap<Integer, ControlResult> results = new TreeMap<>();
     for (Layout.Group group : layout.groups()) {
       results.put(
           group.id(),
           isDone(group)
-              ? ControlResult.of(Status.OK, "has the members " + members(group))
+              ? ControlResult.of(Status.OK, "has the members " + labels.ofNodes(members(group)))
               : ControlResult.of(
                   Status.NOT_CAUGHT_UP,
                   group.hasMajority() ? "waits for a move" : "waits for a majority"));

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.operations;
 import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -133,32 +132,29 @@ public final class Names {
             .map(Layout.Host::member));
   }
 
-  /** Returns the arguments of a request for the log, with the name of its group. */
+  /** Returns the arguments of a request for the log, with names and addresses. */
   static String words(Request request, Node node) {
     List<String> words = new ArrayList<>(request.arguments());
     for (int i = 0; i < words.size(); i++) {
       Integer id = Ints.tryParse(words.get(i));
-      if (id != null && request.operation().parameters().get(i).name().equals("group")) {
-        words.set(
-            i,
-            LayoutRows.catalogOf(node)
-                .flatMap(catalog -> RowLabels.nameOf(id, catalog))
-                .orElse(words.get(i)));
+      Parameter parameter = request.operation().parameters().get(i);
+      if (id != null && parameter.name().equals("group")) {
+        words.set(i, RowLabels.nameOf(id, labelsOf(node)).orElse(words.get(i)));
+      } else if (id != null
+          && List.of(Parameter.ID, Parameter.TARGET, Parameter.FROM, Parameter.TO)
+              .contains(parameter)) {
+        words.set(i, labelsOf(node).ofNode(id));
       }
     }
     return String.join(" ", words);
   }
 
-  /** Returns the refusal of an operation with the names and addresses that a node knows. */
-  static Throwable in(Throwable failure, Node node) {
-    ControlResult refusal = ControlResult.ofFailure(failure);
-    String detail = refusal.detail();
-    String labeled = in(detail, node);
-    return labeled.equals(detail) ? failure : new NodeException(refusal.status(), labeled);
+  static Labels labelsOf(Node node) {
+    return LayoutRows.catalogOf(node).map(RowLabels::of).orElse(Labels.NONE);
   }
 
-  /** Returns a text with the names and addresses that a node knows. */
-  static String in(String text, Node node) {
-    return LayoutRows.catalogOf(node).map(all -> all.withNames(text)).orElse(text);
+  /** Returns a node of this process for a sentence. */
+  static String of(Node node) {
+    return labelsOf(node).ofNode(node.self().nodeId());
   }
 }

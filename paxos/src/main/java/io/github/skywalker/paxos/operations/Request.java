@@ -114,10 +114,10 @@ public record Request(Operation operation, List<String> arguments, int node) {
           String line = String.join(" ", operation.name(), Names.words(this, host)).strip();
           log.info(
               "Node {}: an operator has requested \"{}\": {}",
-              Names.in(Integer.toString(host.self().nodeId()), host),
-              Names.in(line, host),
+              Names.of(host),
+              line,
               failure != null
-                  ? Names.in(reason(failure), host)
+                  ? reason(failure)
                   : done.stream().allMatch(Operation::isOk) ? "done" : "refused");
         });
   }
@@ -127,8 +127,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
     // Other nodes get numbers, which all versions accept.
     return completedFuture(this)
         .thenCompose(request -> Names.requireKnown(Names.resolve(request, door), door).pass(door))
-        .thenApply(report -> RowLabels.add(report, operation, door))
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Names.in(failure, door)));
+        .thenApply(report -> RowLabels.add(report, operation, Names.labelsOf(door)));
   }
 
   private CompletableFuture<Report> pass(Node door) {

@@ -1,12 +1,18 @@
 package io.github.skywalker.paxos.operations;
 
+import com.google.common.primitives.Ints;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.util.Labels;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the names of managed groups and the addresses of managed nodes to the rows of operations.
@@ -21,51 +27,69 @@ final class RowLabels {
   private static final Set<String> NODES =
       Set.of("node", "master", "members", "witnesses", "origin", "fetchingFrom");
 
-  /** The fields with sentences. */
-  private static final Set<String> TEXTS =
-      Set.of("detail", "problem", "warning", "obstacle", "note", "halted", "failed");
-
   private RowLabels() {}
 
-  /** Returns a report with the labels that a node knows. */
-  static Report add(Report report, Operation operation, Node node) {
-    return LayoutRows.catalogOf(node)
-        .map(
-            catalog ->
-                new Report(
-                    report.rows().stream().map(row -> add(row, operation, catalog)).toList(),
-                    report.missing().stream().map(catalog::withNames).toList()))
-        .orElse(report);
+  /** Returns the labels in a catalog, which may be a wrapper of the application. */
+  static Labels of(Catalog catalog) {
+    Map<Integer, String> nodes = new HashMap<>();
+    for (Layout.Host host : catalog.overview().nodes()) {
+      Member node = host.member();
+      boolean isLost = host.state() == Layout.State.LOST; // Its successor has its address.
+      nodes.put(node.nodeId(), (isLost ? node : Address.of(node)).toString());
+    }
+    return new Known(catalog, nodes);
   }
 
-  private static Row add(Row plain, Operation operation, Catalog catalog) {
+  private record Known(Catalog catalog, Map<Integer, String> nodes) implements Labels {
+    @Override
+    public @Nullable String group(int id) {
+      return catalog.nameOf(id).orElse(null);
+    }
+
+    @Override
+    public @Nullable String node(int id) {
+      return nodes.get(id);
+    }
+  }
+
+  /** Returns a report with labels. The rows of the catalog have their own. */
+  static Report add(Report report, Operation operation, Labels labels) {
+    return operation.needsCatalog()
+        ? report
+        : new Report(
+            report.rows().stream().map(row -> add(row, labels)).toList(), report.missing());
+  }
+
+  private static Row add(Row plain, Labels labels) {
     Row row = new Row(new LinkedHashMap<>(plain.fields()));
-    // The rows of the catalog have names and addresses of their own.
-    boolean addsFields = !operation.needsCatalog();
-    if (addsFields && plain.has("group")) {
-      nameOf((int) plain.number("group"), catalog).ifPresent(name -> row.with(GROUP_NAME, name));
+    if (plain.has("group")) {
+      nameOf((int) plain.number("group"), labels).ifPresent(name -> row.with(GROUP_NAME, name));
     }
     plain
         .fields()
         .forEach(
             (field, value) -> {
-              if (TEXTS.contains(field) || (addsFields && NODES.contains(field))) {
-                List<String> labeled = plain.all(field).stream().map(catalog::withNames).toList();
+              if (NODES.contains(field)) {
+                List<String> labeled =
+                    plain.all(field).stream().map(word -> addressOf(word, labels)).toList();
                 if (!labeled.equals(plain.all(field))) {
-                  row.with(
-                      TEXTS.contains(field) ? field : field + ADDRESS,
-                      value instanceof List ? labeled : labeled.get(0));
+                  row.with(field + ADDRESS, value instanceof List ? labeled : labeled.get(0));
                 }
               }
             });
     return row;
   }
 
+  /** Some rows have a whole member in place of its id. */
+  private static String addressOf(String word, Labels labels) {
+    Integer id = Ints.tryParse(word);
+    return id == null ? word : labels.ofNode(id);
+  }
+
   /** Returns the name of a group whose number the cluster has chosen. */
-  static Optional<String> nameOf(int group, Catalog catalog) {
-    return group < Catalog.GROUP
-        ? Optional.empty()
-        : catalog.nameOf(group).map(name -> name.isEmpty() ? Labels.CATALOG_NAME : name);
+  static Optional<String> nameOf(int group, Labels labels) {
+    return Optional.ofNullable(group < Labels.CATALOG ? null : labels.group(group))
+        .map(name -> name.isEmpty() ? Labels.CATALOG_NAME : name);
   }
 
   /** Returns a value for a table: the name or the address, if the row has one for the field. */

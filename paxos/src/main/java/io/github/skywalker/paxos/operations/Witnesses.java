@@ -38,7 +38,7 @@ final class Witnesses {
     return new NodeException(
         Status.INVALID_NODE,
         "node "
-            + witness.self().nodeId()
+            + Names.of(witness)
             + " is a witness, which only votes. Run \""
             + operation.name()
             + "\" on a full node");
@@ -61,7 +61,7 @@ final class Witnesses {
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.UNAVAILABLE,
-              "node " + witness.self().nodeId() + " is a witness, and no full member answers it"));
+              "node " + Names.of(witness) + " is a witness, and no full member answers it"));
     }
     return witness
         .control()

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.peers;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.util.Labels;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +60,7 @@ public final class FullDisks {
   }
 
   /** Names the full disks of some members, and their contents; empty if there are none. */
-  public String describe(Membership members) {
+  public String describe(Membership members, Labels labels) {
     if (contents.isEmpty()) {
       return "";
     }
@@ -69,7 +70,7 @@ public final class FullDisks {
       if (its != null && isUp.test(member.nodeId())) {
         text.add(
             "the disk of node "
-                + member.nodeId()
+                + labels.ofNode(member.nodeId())
                 + " is full"
                 + (its.isEmpty() ? "" : " (" + its + ")"));
       }

@@ -88,12 +88,10 @@ public final class MachineLife {
   public void requireNew() throws IOException {
     if (!takenBefore.isEmpty()) {
       throw new IOException(
-          "Machine "
-              + takenBefore.get(0)
-              + " of group "
-              + group
-              + " was given to a node before. A CloseableMachine serves one replica, once: create a"
-              + " new one");
+          String.format(
+              "Machine %s of group %s was given to a node before. A CloseableMachine serves one"
+                  + " replica, once: create a new one",
+              takenBefore.get(0), labels.ofGroup(group)));
     }
   }
 

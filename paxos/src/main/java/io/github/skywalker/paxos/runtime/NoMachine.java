@@ -16,7 +16,7 @@ public final class NoMachine implements StateMachine, Checkpoint {
   }
 
   /** Returns the reason for which a witness refuses requests. */
-  public static String refusal(int node) {
+  public static String refusal(String node) {
     return "node " + node + " is a witness, which only votes. Use a full member";
   }
 

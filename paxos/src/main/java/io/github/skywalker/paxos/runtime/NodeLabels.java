@@ -4,7 +4,6 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.util.Labels;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +24,6 @@ public final class NodeLabels implements Labels {
     catalog = ofCatalog;
   }
 
-  /** Whether the node is managed. */
-  boolean exist() {
-    return !catalog.equals(Labels.NONE);
-  }
-
   @Override
   public @Nullable String group(int id) {
     return catalog.group(id);
@@ -40,21 +34,17 @@ public final class NodeLabels implements Labels {
     String own = Address.of(self).toString();
     String label = catalog.node(id);
     if (id == self.nodeId()) {
-      return exist() ? own : null;
+      return catalog.equals(Labels.NONE) ? null : own;
     }
     // The catalog may not know yet that this node has taken the address of another one.
     return own.equals(label) ? id + "=" + label : label;
   }
 
-  @Override
-  public String in(String text) {
-    return exist() ? Labels.super.in(text) : text;
-  }
-
-  /** Returns problems with labels. */
-  public List<Health.Problem> in(List<Health.Problem> problems) {
-    return problems.stream()
-        .map(each -> new Health.Problem(each.groups(), in(each.reason()), in(each.subject())))
-        .toList();
+  /** Returns a problem whose subject has the names of its groups. */
+  public static Health.Problem named(Health.Problem problem, Labels labels) {
+    String subject = labels.ofGroups(problem.groups());
+    return subject == null
+        ? problem
+        : new Health.Problem(problem.groups(), problem.reason(), subject);
   }
 }

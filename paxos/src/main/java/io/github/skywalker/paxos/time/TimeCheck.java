@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class TimeCheck {
     steady.advance(clocks);
     Optional<Health.Problem> jump = jump();
     if (jump.isPresent() && !hasJumped) {
-      log.error("Node {}: {}.", labels.ofNode(self), labels.in(jump.get().toString()));
+      log.error("Node {}: {}.", labels.ofNode(self), jump.get());
     } else if (jump.isEmpty() && hasJumped) {
       log.warn("Node {}: the time of groups follows the clock again.", labels.ofNode(self));
     }
@@ -105,7 +106,7 @@ public final class TimeCheck {
     Optional<Health.Problem> ahead = ahead();
     Set<Integer> ids = ahead.<Set<Integer>>map(Health.Problem::groups).orElse(Set.of());
     if (ahead.isPresent() && (!logged.containsAll(ids) || now - loggedAt >= REPETITION_NANOS)) {
-      log.error("Node {}, {}.", labels.ofNode(self), labels.in(ahead.get().toString()));
+      log.error("Node {}, {}.", labels.ofNode(self), NodeLabels.named(ahead.get(), labels));
       loggedAt = now;
     }
     logged = ids;

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,12 +31,15 @@ public final class TimeReset {
   private static final int FORMAT = 3;
 
   private final int self;
+  private final Labels labels;
   private final WallClocks clocks;
   private final Clock clock;
   private final IntSupplier enabledFormat;
 
   /** Creates the operation for the groups of a node. */
-  public TimeReset(int self, WallClocks clocks, Clock clock, IntSupplier enabledFormat) {
+  public TimeReset(
+      int self, WallClocks clocks, Clock clock, IntSupplier enabledFormat, Labels labels) {
+    this.labels = labels;
     this.self = self;
     this.clocks = clocks;
     this.clock = clock;
@@ -65,7 +69,7 @@ public final class TimeReset {
       return result(
           Status.UNAVAILABLE,
           "the clock of node "
-              + self
+              + labels.ofNode(self)
               + " does not agree with those of a majority of the members: set the clocks first");
     }
     long before = Timestamp.millis(view.time());

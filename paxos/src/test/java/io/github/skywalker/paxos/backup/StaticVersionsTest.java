@@ -159,7 +159,8 @@ final class StaticVersionsTest {
 
   private void awaitTooOld(int id) {
     awaitText(
-        "machine 1001 is too old: it has version 0 on this node, and group 0 has reached version 1",
+        "machine 1001 is too old: it has version 0 on this node, and the group has reached version"
+            + " 1",
         () -> node(id).health().toString());
     assertFalse(node(id).health().isReady());
   }

@@ -85,7 +85,8 @@ final class CheckpointSchedulerTest {
             new Grants(1, 1, 0),
             WallClocks.unused(),
             Shortages.unused(),
-            new ElectionLimit(1));
+            new ElectionLimit(1),
+            Labels.NONE);
     Applier applier =
         new Applier(
             GROUP,
@@ -128,7 +129,7 @@ final class CheckpointSchedulerTest {
             new CheckpointPins(() -> 0),
             null, // Only a witness uses the hint.
             new Life(
-                    new Setup(0, 1, 1, Setup.Origin.PROGRAM, true, true, true, 1),
+                    new Setup(0, 1, 1, Setup.Origin.PROGRAM, true, true, true, 1, Labels.NONE),
                     Skips.NONE,
                     DisputeState.NONE)
                 ::view,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Labels;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +20,7 @@ class AnswerTimeTest {
 
   private record Ticket(int number, long latest) {}
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final OwnEntries ownEntries = new OwnEntries(1, 3, out);
   private int answered;
 

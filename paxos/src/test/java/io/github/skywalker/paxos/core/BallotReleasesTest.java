@@ -11,6 +11,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class BallotReleasesTest {
 
   private final BuiltInState state =
       new BuiltInState(Membership.founding(List.of(new Member(1, "one", 7_000))));
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BallotReleases releases =
       new BallotReleases(100, state, new Grants(1, 1, Long.MIN_VALUE), out);
 

@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.core.Message.Learn;
 import io.github.skywalker.paxos.core.Message.Learned;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class DisagreementTest {
   private static final Value MINE = value("mine");
   private static final Value OTHER = value("other");
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
   private final Instances instances = new Instances(0, 2, () -> Long.MAX_VALUE);
   private final Disagreement disagreement =

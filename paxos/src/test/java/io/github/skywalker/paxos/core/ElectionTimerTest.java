@@ -10,6 +10,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,8 +59,8 @@ class ElectionTimerTest {
                     new Grants(1, 1, Long.MIN_VALUE),
                     state,
                     instances,
-                    new StepOutput(1)),
-                new StepOutput(1),
+                    new StepOutput(1, Labels.NONE)),
+                new StepOutput(1, Labels.NONE),
                 nothing),
             electionLimit);
     timer.onTurn(() -> woken.add(timer));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class EntryForwarderTest {
   private static final int AT_FIRST = 9;
   private static final long NOW = 1_000;
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final OwnEntries ownEntries = new OwnEntries(1, 1, out);
   private final EntryForwarder forwarder = new EntryForwarder(RETRY, ownEntries, out);
   private final List<Entry> sent = new ArrayList<>();

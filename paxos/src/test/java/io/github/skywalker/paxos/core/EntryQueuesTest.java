@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class EntryQueuesTest {
   private static final int COUNT = 3000;
   private static final byte[] NOTHING = {};
 
-  private final OwnEntries own = new OwnEntries(1, 1, new StepOutput(1));
+  private final OwnEntries own = new OwnEntries(1, 1, new StepOutput(1, Labels.NONE));
   private final EntryQueues entryQueues = new EntryQueues(own, new OriginTable(), MAX_VALUE_BYTES);
 
   @Test

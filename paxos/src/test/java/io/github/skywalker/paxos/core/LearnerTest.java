@@ -14,6 +14,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Learned;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** How node 1 of five learns chosen values, and sends them to others. Rules A5, C1, D5. */
 class LearnerTest {
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final List<String> executed = new ArrayList<>();
   private Instances instances = new Instances(0, 100, () -> Long.MAX_VALUE);
   private BuiltInState state = new BuiltInState(members(5));

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the queue of a node's own entries. */
 class OwnEntriesTest {
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final OwnEntries ownEntries = new OwnEntries(1, 3, out);
 
   @Test

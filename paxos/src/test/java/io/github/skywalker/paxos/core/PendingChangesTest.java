@@ -11,6 +11,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.ChangeRefused;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class PendingChangesTest {
   private static final Ballot LOW = new Ballot(0, 3, 1, 1);
   private static final Ballot HIGH = new Ballot(0, 5, 2, 1);
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final PendingChanges changes =
       new PendingChanges(1, RETRY, new BuiltInState(members(3)), node -> false, out);
 

@@ -15,6 +15,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.core.Message.Promise;
 import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class Phase1Test {
   private static final Ballot BALLOT = ballot(5);
   private static final int TAIL = 2;
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, TAIL, () -> Long.MAX_VALUE);
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);

@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ class Phase2Test {
 
   private final Replica.Options options =
       new Replica.Options(1, 1, true, WINDOW, MAX_VALUE_BYTES, RETRY, 0, 1000, () -> 0, 1);
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, 100, () -> share);
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +28,7 @@ class ReadsTest {
   private static final long INDEX = 17;
   private static final long DEADLINE = 1_000_000;
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final Distance distance = new Distance(1, out);
   private final DirectReads direct = new DirectReads(1, () -> Ballot.ZERO, () -> 0, distance, out);
   private final Reads reads =

@@ -13,6 +13,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +81,8 @@ class ReplicaTest {
         new Grants(1, 1, Long.MIN_VALUE),
         WallClocks.unused(),
         Shortages.unused(),
-        new ElectionLimit(1));
+        new ElectionLimit(1),
+        Labels.NONE);
   }
 
   private static Event received(Message message) {

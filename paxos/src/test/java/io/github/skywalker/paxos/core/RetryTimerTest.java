@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class RetryTimerTest {
   private static final long PERIOD = 100;
   private static final long ROUND_TRIP = 30;
 
-  private final StepOutput out = new StepOutput(1);
+  private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final RetryTimer timer = new RetryTimer(PERIOD, out, () -> IntStream.of(1, 2, 3));
 
   /** The time of the newest probe that has returned, by node id. */

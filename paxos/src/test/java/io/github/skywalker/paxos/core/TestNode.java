@@ -7,6 +7,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,8 @@ final class TestNode {
             grants,
             WallClocks.unused(),
             Shortages.unused(),
-            new ElectionLimit(1));
+            new ElectionLimit(1),
+            Labels.NONE);
     List<Outcome> replayed = new ArrayList<>();
     long next = 1;
     if (checkpoint != null) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class WindowTest {
 
-  private final StepOutput disk = new StepOutput(1);
+  private final StepOutput disk = new StepOutput(1, Labels.NONE);
 
   private Window window(int members, int open) {
     Window window = new Window(5, voters(members), 1);

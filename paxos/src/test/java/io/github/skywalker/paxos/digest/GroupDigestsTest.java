@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.paxos.budget.DigestSchedule;
+import io.github.skywalker.util.Labels;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -99,7 +100,7 @@ final class GroupDigestsTest {
     digests.add(of(1, 10, "old", "a.jar 1"), MEMBERS);
     digests.add(of(2, 10, "old", "a.jar 1"), MEMBERS);
     digests.add(of(3, 10, "new", "a.jar 2"), MEMBERS);
-    String explanation = report(10).explanation();
+    String explanation = report(10).explanation(Labels.NONE);
     assertTrue(explanation.contains("3=a.jar 2"), explanation);
     assertTrue(explanation.contains("all states are kept"), explanation);
     assertFalse(explanation.contains("skywalker replace-member"), explanation);

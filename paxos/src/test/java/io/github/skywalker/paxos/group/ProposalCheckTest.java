@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import java.util.List;
@@ -57,7 +58,8 @@ final class ProposalCheckTest {
                 new Grants(1, 1, Long.MIN_VALUE),
                 WallClocks.unused(),
                 Shortages.unused(),
-                new ElectionLimit(1)));
+                new ElectionLimit(1),
+                Labels.NONE));
     return new ProposalCheck(
         1,
         options,
@@ -65,11 +67,12 @@ final class ProposalCheckTest {
         new Leading(view, roundTripNanos),
         new NewMachines(1, options),
         (machine, required) -> null,
-        0);
+        0,
+        Labels.NONE);
   }
 
   private void ofOtherGroups(int proposals) {
-    assertTrue(new Quota(id -> "proposals", 2, proposals, 0, ofNode).take(proposals, 0));
+    assertTrue(new Quota(2, proposals, 0, ofNode).take(proposals, 0));
   }
 
   private ProposeResult offer(int waiting) {

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.life.Survey.Answer;
 import io.github.skywalker.paxos.life.Survey.Machines;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,10 @@ final class LifeTest {
 
   private void open(Origin origin) {
     life =
-        new Life(new Setup(7, 1, 1, origin, true, true, true, 100), Skips.NONE, DisputeState.NONE);
+        new Life(
+            new Setup(7, 1, 1, origin, true, true, true, 100, Labels.NONE),
+            Skips.NONE,
+            DisputeState.NONE);
   }
 
   private void start(Origin origin) {

@@ -16,6 +16,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.util.Labels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,12 +62,12 @@ final class NewMachinesTest {
     machines.heard(4, 1, Set.of(), MEMBERS); // The follower has only the old machine.
     machines.heard(2, 1, BOTH, MEMBERS);
     machines.heard(3, 1, BOTH, MEMBERS);
-    String refusal = machines.refusal(ADDED, MEMBERS);
+    String refusal = machines.refusal(ADDED, MEMBERS, Labels.NONE);
     assertTrue(String.valueOf(refusal).contains("Nodes [4]"), refusal);
-    assertNull(machines.refusal(OLD, MEMBERS));
+    assertNull(machines.refusal(OLD, MEMBERS, Labels.NONE));
 
     machines.disconnected(4);
-    assertNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
   }
 
   @Test
@@ -76,24 +77,24 @@ final class NewMachinesTest {
     machines.heard(2, 6, Set.of(), MEMBERS);
     machines.heard(2, 5, BOTH, MEMBERS); // A late message of the earlier process.
     machines.heard(3, 1, BOTH, MEMBERS);
-    assertTrue(String.valueOf(machines.refusal(ADDED, MEMBERS)).contains("Nodes [2]"));
+    assertTrue(String.valueOf(machines.refusal(ADDED, MEMBERS, Labels.NONE)).contains("Nodes [2]"));
   }
 
   @Test
   void onlyAnExecutedValueShowsThatTheNodesHaveTheMachine() {
     open();
     execute(ADDED, Verdict.FENCED);
-    assertNotNull(machines.refusal(ADDED, MEMBERS));
+    assertNotNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
     execute(ADDED, Verdict.EXECUTE);
-    assertNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
   }
 
   @Test
   void aFounderThatStartsLateDoesNotProposeToAMachineThatOthersLack() {
     machines.opened(true);
-    assertNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
     machines.heard(2, 1, Set.of(), MEMBERS);
-    assertTrue(String.valueOf(machines.refusal(ADDED, MEMBERS)).contains("Nodes [2]"));
+    assertTrue(String.valueOf(machines.refusal(ADDED, MEMBERS, Labels.NONE)).contains("Nodes [2]"));
   }
 
   private static CheckpointMachines checkpoint(String... files) {
@@ -114,8 +115,8 @@ final class NewMachinesTest {
     assertTrue(checkpoint().contains(OLD), "no machine has written files");
     machines.loaded(one);
     machines.opened(false);
-    assertNull(machines.refusal(OLD, MEMBERS));
-    assertNotNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(OLD, MEMBERS, Labels.NONE));
+    assertNotNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
   }
 
   @Test
@@ -126,7 +127,7 @@ final class NewMachinesTest {
     kept.seal(9, new byte[0]);
     assertEquals(Set.of(OLD, ADDED), machines.loaded(CheckpointMachines.of(kept, 9)));
     machines.opened(false);
-    assertNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
   }
 
   /** A received checkpoint has no directory for it. */
@@ -147,8 +148,8 @@ final class NewMachinesTest {
     assertEquals(Set.of(1002), marked.unproven());
     machines.loaded(marked);
     machines.opened(false);
-    assertNotNull(machines.refusal(ADDED, MEMBERS));
+    assertNotNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
     machines.loaded(checkpoint("machine-1001/a", "machine-1002.unused"));
-    assertNull(machines.refusal(ADDED, MEMBERS));
+    assertNull(machines.refusal(ADDED, MEMBERS, Labels.NONE));
   }
 }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.testkit.sim.checks.CommandText;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 
 /** Thrown if a machine fails in a {@link Replay}. The cause is the exception of the machine. */
@@ -27,7 +28,8 @@ public final class ReplayFailure extends AssertionError {
   }
 
   private static String message(MachineFailure failure) {
-    StringBuilder text = new StringBuilder(ExceptionText.withMessages(failure.describe()));
+    StringBuilder text =
+        new StringBuilder(ExceptionText.withMessages(failure.describe(Labels.NONE)));
     List<FailedCommand.Command> all = failure.commands();
     for (FailedCommand.Command each : all.subList(0, Math.min(all.size(), SHOWN_COMMANDS))) {
       text.append("\n  command ").append(each.number()).append(": ");

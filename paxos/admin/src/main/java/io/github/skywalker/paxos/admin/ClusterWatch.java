@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,9 +141,9 @@ final class ClusterWatch {
     for (Answer answer : answers) {
       if (answer.report != null) {
         reports.add(answer.report);
-        problems.addAll(Problem.of(answer.report));
+        problems.addAll(Problem.of(answer.report, layout != null));
       } else if (answer.failure != null && !isDown(layout, answer.node)) {
-        problems.add(Problem.ofMissing(answer.node, answer.failure));
+        problems.add(Problem.ofMissing(answer.node, layout != null, answer.failure));
       }
     }
     problems.addAll(
@@ -159,9 +158,8 @@ final class ClusterWatch {
     state.put("at", now);
     state.put("actions", hasActions);
     state.put("managed", layout != null);
-    UnaryOperator<String> names = catalog == null ? text -> text : catalog::withNames;
-    state.put(
-        "problems", problems.stream().limit(MAX_PROBLEMS).map(each -> json(each, names)).toList());
+
+    state.put("problems", problems.stream().limit(MAX_PROBLEMS).map(ClusterWatch::json).toList());
     state.put(
         "nodes",
         answers.stream()
@@ -186,14 +184,14 @@ final class ClusterWatch {
             .anyMatch(host -> host.member().nodeId() == node.nodeId() && !host.isUp());
   }
 
-  private static Map<String, Object> json(Problem problem, UnaryOperator<String> names) {
+  private static Map<String, Object> json(Problem problem) {
     return Map.of(
         "level",
         problem.level().name(),
         "title",
-        names.apply(problem.title()),
+        problem.title(),
         "reason",
-        names.apply(problem.reason()),
+        problem.reason(),
         "advice",
         problem.advice(),
         "downNodes",

@@ -47,8 +47,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
   private static final int MAX_NAMES = 5;
 
   /** Returns the problem of a node that has not sent its state. */
-  static Problem ofMissing(Member node, Throwable why) {
-    String name = "Node " + node.nodeId();
+  static Problem ofMissing(Member node, boolean isManaged, Throwable why) {
+    String name = nameOf(node, isManaged);
     return new Problem(
         Level.ERROR,
         name + " does not answer.",
@@ -58,8 +58,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
   }
 
   /** Returns the problems that a node reports. */
-  static List<Problem> of(NodeReport report) {
-    String name = "Node " + report.node().nodeId();
+  static List<Problem> of(NodeReport report, boolean isManaged) {
+    String name = nameOf(report.node(), isManaged);
     List<Problem> problems = new ArrayList<>();
     if (report.isClosing()) {
       problems.add(
@@ -96,8 +96,12 @@ record Problem(Level level, String title, String reason, String advice, List<Int
     return sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1);
   }
 
+  private static String nameOf(Member node, boolean isManaged) {
+    return "Node " + (isManaged ? Address.of(node) : node.nodeId());
+  }
+
   private static String lower(String name) {
-    return name.toLowerCase(Locale.ROOT);
+    return Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
   private static Problem of(String name, NodeReport.Problem problem) {

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class LogWatch {
   private static final long MAX_CLEANING_NANOS = 1_000_000_000;
 
   private final Member self;
+  private final Labels labels;
   private final LogWriter writer;
 
   private final VolumeKeeper space;
@@ -79,6 +81,7 @@ public final class LogWatch {
       Collection<Group> groups,
       VolumeKeeper space,
       WitnessLog witnessLog) {
+    this.labels = resources.labels();
     this.witnessLog = witnessLog;
     this.space = space;
     this.self = resources.options().self();
@@ -113,8 +116,10 @@ public final class LogWatch {
     notePause(writer.lackOfSpace());
     String reason =
         blocked > MAX_WRITE_NANOS
-            ? "the disk of node " + self.nodeId() + " does not answer"
-            : paused ? "the disk of node " + self.nodeId() + " is full" + space.contents() : null;
+            ? "the disk of node " + labels.ofNode(self.nodeId()) + " does not answer"
+            : paused
+                ? "the disk of node " + labels.ofNode(self.nodeId()) + " is full" + space.contents()
+                : null;
     if ((reason != null) != stalled) {
       stalled = reason != null;
       tell(reason);

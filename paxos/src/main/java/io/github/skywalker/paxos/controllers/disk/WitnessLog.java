@@ -17,6 +17,7 @@ import io.github.skywalker.paxos.peers.StateCondition;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ public final class WitnessLog implements WitnessRetention {
           + " NodeOptions.maxLogBytes. If that lasts, raise the limit, or use a faster disk";
 
   private final int self;
+  private final Labels labels;
   private final NodeOptions options;
   private final PeerGroups peers;
   private final Grants grants;
@@ -50,6 +52,7 @@ public final class WitnessLog implements WitnessRetention {
   public WitnessLog(
       NodeResources resources, PeerGroups peers, Grants grants, Map<Integer, ReadOnlyGroup> groups)
       throws IOException {
+    this.labels = resources.labels();
     this.groups = groups;
     this.lacking = new LackingMembers(resources);
     this.self = resources.nodeId();
@@ -137,10 +140,10 @@ public final class WitnessLog implements WitnessRetention {
         .map(
             node ->
                 "node "
-                    + node
+                    + labels.ofNode(node)
                     + " lacks values that this witness does not keep, so it can catch up only from"
                     + " another full member. Keep that member running, and start or replace node "
-                    + node
+                    + labels.ofNode(node)
                     + ". A larger NodeOptions.maxLogBytes bridges a longer outage")
         .orElse(null);
   }

@@ -200,7 +200,7 @@ public final class HealthCheck {
         .forEach(each -> waiting.add(each.id()));
     SortedSet<Integer> broken = brokenGroups(examined);
     boolean isReady = managed == null ? problems.isEmpty() : isFit;
-    return new Health(labels.in(problems), warnings(broken), broken, waiting, isFit, isReady);
+    return new Health(named(problems), warnings(broken), broken, waiting, isFit, isReady);
   }
 
   /** See {@link Health#brokenGroups}. */
@@ -336,7 +336,11 @@ public final class HealthCheck {
                     + finding.reason()));
       }
     }
-    return labels.in(all);
+    return named(all);
+  }
+
+  private List<Health.Problem> named(List<Health.Problem> problems) {
+    return problems.stream().map(each -> NodeLabels.named(each, labels)).toList();
   }
 
   Labels labels() {

@@ -14,6 +14,7 @@ import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
@@ -88,10 +89,12 @@ public final class NodeReporter {
     Map<Integer, String> reasons = new HashMap<>();
     for (Map.Entry<Finding, SortedSet<Integer>> each : healthCheck.findings().entrySet()) {
       Finding finding = each.getKey();
-      String reason = labels.in(finding.reason());
-      each.getValue().forEach(group -> reasons.put(group, reason));
+
+      each.getValue().forEach(group -> reasons.put(group, finding.reason()));
       if (problems.size() < NodeReport.MAX_PROBLEMS) {
-        String text = labels.in(new Health.Problem(each.getValue(), finding.reason()).toString());
+        String text =
+            NodeLabels.named(new Health.Problem(each.getValue(), finding.reason()), labels)
+                .toString();
         problems.add(
             new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
       }

@@ -61,8 +61,7 @@ public final class ReadySignal {
     if (problem == null) {
       complete(null);
     } else if (problem.kind() == Kind.STOPPED) {
-      complete(
-          new NodeException(Status.HALTED, "A group has " + check.labels().in(problem.reason())));
+      complete(new NodeException(Status.HALTED, "A group has " + problem.reason()));
     } else {
       loop.at(clock.nanos() + PERIOD_NANOS, this::look);
     }

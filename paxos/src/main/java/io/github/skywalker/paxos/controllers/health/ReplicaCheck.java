@@ -14,7 +14,9 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ public final class ReplicaCheck {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final int self;
+  private final Labels labels;
   private final Map<Integer, ReadOnlyGroup> groups;
   private final PeerGroups peers;
   private final Supplier<Links> links;
@@ -74,7 +77,9 @@ public final class ReplicaCheck {
       Supplier<Links> links,
       Grants grants,
       Clock clock,
-      Subscription changes) {
+      Subscription changes,
+      Labels labels) {
+    this.labels = labels;
     this.self = self;
     this.groups = groups;
     this.peers = peers;
@@ -139,7 +144,7 @@ public final class ReplicaCheck {
     return working.size() != 1
         ? null
         : "node "
-            + working.get(0)
+            + labels.ofNode(working.get(0))
             + " is the only working full member, and a witness has no state. Keep that node"
             + " running, and start or add another full member";
   }
@@ -186,20 +191,22 @@ public final class ReplicaCheck {
     return null;
   }
 
-  private static String describe(Links.Link link) {
-    return "the link between node " + link.low() + " and node " + link.high() + " is cut";
+  private String describe(Links.Link link) {
+    return String.format(
+        "the link between node %s and node %s is cut",
+        labels.ofNode(link.low()), labels.ofNode(link.high()));
   }
 
   private @Nullable String warning(ReadOnlyGroup group, int node) {
     if (isStranger(group, node)) {
       return "node "
-          + node
+          + labels.ofNode(node)
           + " has another group with this id: its founding members differ. The two nodes ignore"
           + " each other in it. Give one of the groups a new id";
     }
     return peers.lacks(node, group.id()) && group.membership().contains(node)
         ? "node "
-            + node
+            + labels.ofNode(node)
             + " is a member, but the group is not open on it. Open it there, or remove the node"
             + " from the membership"
         : null;
@@ -269,7 +276,7 @@ public final class ReplicaCheck {
       String why =
           member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), needed, now);
       if (why != null) {
-        missing.add("node " + member.nodeId() + " " + why);
+        missing.add("node " + labels.ofNode(member.nodeId()) + " " + why);
       } else if (member.nodeId() != self) {
         voters.add(member.nodeId());
       }
@@ -299,17 +306,18 @@ public final class ReplicaCheck {
             0);
     Remainder.Reason reason = remainder.obstacle(Remainder.Step.STOP).orElse(null);
     if (reason == Remainder.Reason.LAST_STATE) {
-      return "node "
-          + self
-          + " is the last full member that can serve: "
-          + remainder.explain(reason);
+      return String.format(
+          "node %s is the last full member that can serve: %s",
+          labels.ofNode(self), remainder.explain(reason, labels));
     } else if (reason != Remainder.Reason.NO_MAJORITY) {
       return reason == null
           ? null
-          : "node " + self + " is needed, because " + remainder.explain(reason);
+          : String.format(
+              "node %s is needed, because %s",
+              labels.ofNode(self), remainder.explain(reason, labels));
     }
     return "without node "
-        + self
+        + labels.ofNode(self)
         + ", only "
         + left.size()
         + " of "
@@ -383,9 +391,9 @@ public final class ReplicaCheck {
     }
   }
 
-  private static List<Health.Problem> problems(Map<String, SortedSet<Integer>> found) {
+  private List<Health.Problem> problems(Map<String, SortedSet<Integer>> found) {
     return found.entrySet().stream()
-        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
+        .map(each -> NodeLabels.named(new Health.Problem(each.getValue(), each.getKey()), labels))
         .toList();
   }
 }

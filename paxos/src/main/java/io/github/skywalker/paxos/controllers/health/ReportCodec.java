@@ -13,9 +13,9 @@ import io.github.skywalker.proto.GroupStatus;
 import io.github.skywalker.proto.NodeProblem;
 import io.github.skywalker.proto.NodeStatus;
 import io.github.skywalker.proto.StatusWanted;
-import io.github.skywalker.util.WireText;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.TreeSet;
 
 /**
@@ -86,14 +86,11 @@ public final class ReportCodec {
         in.getFreeDiskBytes(),
         StatisticsCodec.read(in.getTotals()),
         in.getProblemsList().stream()
-            .map(
-                each ->
-                    new Problem(
-                        kind(each.getKind()), each.getGroups(), WireText.read(each.getText())))
+            .map(each -> new Problem(kind(each.getKind()), each.getGroups(), each.getText()))
             .toList(),
         in.getFound(),
         in.getShownList().stream().map(ReportCodec::read).toList(),
-        in.getWarningsList().stream().map(WireText::read).toList());
+        List.copyOf(in.getWarningsList()));
   }
 
   public static GroupProblem write(Health.Problem problem) {
@@ -104,7 +101,7 @@ public final class ReportCodec {
   }
 
   public static Health.Problem read(GroupProblem in) {
-    return new Health.Problem(new TreeSet<>(in.getGroupsList()), WireText.read(in.getReason()));
+    return new Health.Problem(new TreeSet<>(in.getGroupsList()), in.getReason());
   }
 
   public static Member read(io.github.skywalker.proto.Member in) {
@@ -127,6 +124,6 @@ public final class ReportCodec {
         in.getLag(),
         in.getPending(),
         in.getCheckpoint(),
-        WireText.read(in.getProblem()));
+        in.getProblem());
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.health;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.HashMap;
@@ -116,7 +117,8 @@ public final class ServiceMonitor {
           SortedSet<Integer> named = new TreeSet<>(groups);
           named.retainAll(lasting);
           if (!named.isEmpty()) {
-            problems.add(new Health.Problem(named, finding.reason()).toString());
+            problems.add(
+                NodeLabels.named(new Health.Problem(named, finding.reason()), labels).toString());
           }
         });
     String line =
@@ -124,9 +126,9 @@ public final class ServiceMonitor {
             + " linearizable reads wait. {}";
     long seconds = TimeUnit.NANOSECONDS.toSeconds(now - outageSince);
     if (now - startedAt < START_NANOS) {
-      log.info(line, seconds, lasting.size(), labels.in(problems.toString()));
+      log.info(line, seconds, lasting.size(), problems);
     } else {
-      log.warn(line, seconds, lasting.size(), labels.in(problems.toString()));
+      log.warn(line, seconds, lasting.size(), problems);
     }
     warned = lasting;
     lastWarning = now;

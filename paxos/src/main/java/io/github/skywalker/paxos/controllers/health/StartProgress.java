@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +22,7 @@ public final class StartProgress {
   private static final Logger log = LoggerFactory.getLogger(StartProgress.class);
 
   private final Supplier<Map<Finding, SortedSet<Integer>>> findings;
-  private final Labels labels;
+
   private final IntSupplier openGroups;
   private final Clock clock;
   private final long startedAt;
@@ -37,12 +36,9 @@ public final class StartProgress {
    * @param findings returns {@link HealthCheck#findings}
    */
   public StartProgress(
-      Supplier<Map<Finding, SortedSet<Integer>>> findings,
-      IntSupplier openGroups,
-      Clock clock,
-      Labels labels) {
+      Supplier<Map<Finding, SortedSet<Integer>>> findings, IntSupplier openGroups, Clock clock) {
     this.findings = findings;
-    this.labels = labels;
+
     this.openGroups = openGroups;
     this.clock = clock;
     this.startedAt = clock.nanos();
@@ -75,7 +71,7 @@ public final class StartProgress {
         .ifPresent(
             state -> {
               lastState = state;
-              log.info("This node has been starting for {} s: {}", seconds, labels.in(state));
+              log.info("This node has been starting for {} s: {}", seconds, state);
             });
   }
 }

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,15 +21,15 @@ public final class WarningLog {
   private static final Logger log = LoggerFactory.getLogger(WarningLog.class);
 
   private final Supplier<List<Health.Problem>> warnings;
-  private final Labels labels;
+
   private final Clock clock;
   private final Set<Health.Problem> logged = new HashSet<>();
   private List<Health.Problem> before = List.of();
   private long nextCheck;
 
-  public WarningLog(Supplier<List<Health.Problem>> warnings, Clock clock, Labels labels) {
+  public WarningLog(Supplier<List<Health.Problem>> warnings, Clock clock) {
     this.warnings = warnings;
-    this.labels = labels;
+
     this.clock = clock;
     this.nextCheck = clock.nanos();
   }
@@ -46,7 +45,7 @@ public final class WarningLog {
     logged.retainAll(present);
     for (Health.Problem warning : present) {
       if (before.contains(warning) && logged.add(warning)) {
-        log.warn("There is a lasting problem in {}.", labels.in(warning.toString()));
+        log.warn("There is a lasting problem in {}.", warning);
       }
     }
     before = present;

@@ -285,26 +285,22 @@ public final class CatalogCommands {
       return refusal(
           Status.CONFLICT,
           named != null
-              ? "the name \""
-                  + group.getName()
-                  + "\" belongs to group "
-                  + named.getId()
-                  + " of the type \""
-                  + named.getType()
-                  + "\""
-              : "group " + group.getId() + " was converted before, with another name");
+              ? String.format(
+                  "the name \"%s\" belongs to group %s of the type \"%s\"",
+                  group.getName(), state.labels().ofGroup(named.getId()), named.getType())
+              : "group "
+                  + state.labels().ofGroup(group.getId())
+                  + " was converted before, with another name");
     }
     List<Integer> unknown =
         group.getMembersList().stream().filter(member -> state.node(member) == null).toList();
     if (!unknown.isEmpty()) {
       return refusal(
           Status.UNAVAILABLE,
-          "the members "
-              + unknown
-              + " of group "
-              + group.getId()
-              + " have not joined the cluster. Start them with NodeOptions.managed, or remove them"
-              + " from the group");
+          String.format(
+              "the members %s of group %s have not joined the cluster. Start them with"
+                  + " NodeOptions.managed, or remove them from the group",
+              state.labels().ofNodes(unknown), state.labels().ofGroup(group.getId())));
     }
     state.add(group.toBuilder().addAllConsumers(state.consumers().of(group.getType())).build());
     return done(group);

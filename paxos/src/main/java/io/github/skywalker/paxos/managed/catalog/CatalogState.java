@@ -14,6 +14,7 @@ import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -203,6 +204,11 @@ public final class CatalogState {
   @Nullable String lastNameOf(int id) {
     CatalogGroup group = groups.get(id);
     return group != null ? group.getName() : deletedNames.get(id);
+  }
+
+  /** Returns the names and addresses in this state. */
+  public Labels labels() {
+    return new CatalogLabels(() -> this);
   }
 
   /** Returns all groups, with the catalog itself. */

@@ -76,6 +76,11 @@ public final class ClusterView {
     return labels;
   }
 
+  /** Returns this node for a sentence. */
+  public String selfLabel() {
+    return labels.ofNode(self);
+  }
+
   public CatalogState catalog() {
     return catalog.get();
   }
@@ -136,7 +141,7 @@ public final class ClusterView {
     List<Copy> targets =
         Members.addedBy(move).stream().map(node -> copy(node, group.getId())).toList();
     Remainder remainder = Remainder.ofPlan(copies(group), Members.removedBy(move), targets);
-    return remainder.obstacle(stepOf(move)).map(remainder::explain);
+    return remainder.obstacle(stepOf(move)).map(reason -> remainder.explain(reason, labels));
   }
 
   /** A witness does not replace the state of a full member. */

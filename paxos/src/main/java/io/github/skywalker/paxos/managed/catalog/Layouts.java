@@ -148,7 +148,7 @@ public final class Layouts {
         nodes,
         groups.stream().map(group -> group(view, group, active)).toList(),
         state.isPaused(),
-        notes.stream().map(view.labels()::in).toList(),
+        notes,
         roundTrips);
   }
 
@@ -242,6 +242,8 @@ public final class Layouts {
     return small.isEmpty()
         ? Stream.empty()
         : Stream.of(
-            "the nodes " + small + " have no room for the group \"" + group.getName() + '"');
+            String.format(
+                "the nodes %s have no room for the group \"%s\"",
+                state.labels().ofNodes(small), group.getName()));
   }
 }

@@ -9,6 +9,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.GroupSize;
 import io.github.skywalker.proto.MoveReplica;
+import io.github.skywalker.util.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +24,11 @@ public final class ManualMove {
   private final CatalogGroup group;
   private final int from;
   private final int to;
+  private final Labels labels;
 
   private ManualMove(CatalogState state, CatalogGroup group, MoveReplica asked) {
     this.state = state;
+    this.labels = state.labels();
     this.group = group;
     this.from = asked.getFrom();
     this.to = asked.getTo();
@@ -81,10 +84,14 @@ public final class ManualMove {
   private @Nullable String conflict() {
     List<Integer> members = group.getMembersList();
     if (!members.contains(from)) {
-      return "node " + from + " has no replica of it. Its members are " + members;
+      return String.format(
+          "node %s has no replica of it. Its members are %s",
+          labels.ofNode(from), labels.ofNodes(members));
     }
     if (members.contains(to)) {
-      return "node " + to + " has a replica of it already. Its members are " + members;
+      return String.format(
+          "node %s has a replica of it already. Its members are %s",
+          labels.ofNode(to), labels.ofNodes(members));
     }
     if (state.isPaused()) {
       return "moves are paused. Resume them first";
@@ -94,7 +101,7 @@ public final class ManualMove {
     }
     if (!state.allows(
         group, CatalogMove.newBuilder().setFrom(from).setTo(to).build(), member -> true)) {
-      return "node " + to + " is a witness, and it would have too few full replicas";
+      return "node " + labels.ofNode(to) + " is a witness, and it would have too few full replicas";
     }
     if (othersInZoneOf(to) > othersInZoneOf(from)) {
       return "the zone \""
@@ -120,23 +127,25 @@ public final class ManualMove {
   private @Nullable String obstacleOfTarget() {
     CatalogNode target = Objects.requireNonNull(state.node(to));
     if (!Placement.Site.stays(target)) {
-      return "node " + to + " is drained or lost. Choose another node";
+      return "node " + labels.ofNode(to) + " is drained or lost. Choose another node";
     }
     if (group.getFailedList().contains(to)) {
-      return "a replica of it has failed on node " + to + ". Look at the health of that node";
+      return "a replica of it has failed on node "
+          + labels.ofNode(to)
+          + ". Look at the health of that node";
     }
     if (group.hasSize() && DiskLoad.reportOf(target) == null) {
-      return "node " + to + " has not reported its free space yet. Repeat the call";
+      return "node " + labels.ofNode(to) + " has not reported its free space yet. Repeat the call";
     }
     if (target.getLacksFiles()) {
-      return "node " + to + " is near its limit of open files. Look at the health of that node";
+      return "node "
+          + labels.ofNode(to)
+          + " is near its limit of open files. Look at the health of that node";
     }
     if (target.getLacksSpace() || !hasRoom()) {
-      return "node "
-          + to
-          + " has too little room for its "
-          + group.getSize().getBytes()
-          + " bytes. Free space there, or choose another node";
+      return String.format(
+          "node %s has too little room for its %s bytes. Free space there, or choose another node",
+          labels.ofNode(to), group.getSize().getBytes());
     }
     return null;
   }

@@ -25,6 +25,9 @@ final class NodeShortages {
             .toList();
     return nodes.isEmpty()
         ? Stream.empty()
-        : Stream.of("the nodes " + nodes + " get no further replicas, because " + cause);
+        : Stream.of(
+            String.format(
+                "the nodes %s get no further replicas, because %s",
+                state.labels().ofNodes(nodes), cause));
   }
 }

@@ -154,9 +154,7 @@ public final class Tasks {
   private void failed(int key, String why, Throwable failure) {
     if (failures.put(key, why) == null) {
       log.warn(
-          "{}{}. It is tried again.",
-          key < 0 ? "" : "Group " + labels.ofGroup(key) + ": ",
-          labels.in(why));
+          "{}{}. It is tried again.", key < 0 ? "" : "Group " + labels.ofGroup(key) + ": ", why);
     }
     if (log.isDebugEnabled()) {
       log.debug("The step {} has failed.", key, printable(failure));

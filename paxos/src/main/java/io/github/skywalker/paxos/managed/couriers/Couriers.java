@@ -226,7 +226,7 @@ public final class Couriers {
               "Group {}: its messages to \"{}\" wait: {}",
               view.labels().ofGroup(group.id()),
               target.replaceAll("\\p{Cc}", "?"),
-              view.labels().in(ControlResult.ofFailure(failure).detail()));
+              ControlResult.ofFailure(failure).detail());
         }
         loop.at(now + RETRY_NANOS, this::step);
       }

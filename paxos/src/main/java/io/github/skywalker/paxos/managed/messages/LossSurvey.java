@@ -94,7 +94,7 @@ public final class LossSurvey {
                   log.info(
                       "Group {}: its messages cannot be read: {}",
                       view.labels().ofGroup(row.getId()),
-                      view.labels().in(ExceptionText.rawMessage(failure)));
+                      ExceptionText.rawMessage(failure));
                   unchecked.add(row.getName());
                 }
                 return row;

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.managed.placement.FailedMembers;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -161,19 +162,20 @@ public final class FailedReplicas {
         .failing()
         .filter(row -> FailedMembers.elsewhere(row).size() < row.getFailedCount())
         .limit(MAX_REPORTED)
-        .forEach(row -> report.put(row.getId(), describe(row)));
+        .forEach(row -> report.put(row.getId(), describe(row, state.labels())));
     return report;
   }
 
-  private static String describe(CatalogGroup row) {
+  private static String describe(CatalogGroup row, Labels labels) {
     String fault =
         (row.getId() == Catalog.GROUP ? "the catalog" : "the group \"" + row.getName() + "\"")
             + " does not work on the nodes "
-            + row.getFailedList().stream().filter(row.getMembersList()::contains).toList();
+            + labels.ofNodes(
+                row.getFailedList().stream().filter(row.getMembersList()::contains).toList());
     return FailedMembers.isGivenUp(row)
         ? fault
             + ". The cluster has given up replacing it, because it has failed on the nodes "
-            + FailedMembers.elsewhere(row)
+            + labels.ofNodes(FailedMembers.elsewhere(row))
             + " too. Their health and their logs have the causes"
         : fault
             + ", whose health and logs have the cause. It is replaced when another node can take"

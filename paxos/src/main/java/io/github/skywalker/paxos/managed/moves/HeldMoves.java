@@ -97,8 +97,15 @@ final class HeldMoves {
                 node ->
                     Remainder.ofPlan(members, List.of(node), anyTarget)
                         .obstacle(Remainder.Step.ofMove(view.drainsItself(node), !shrinks))
-                        .map(Remainder.ofPlan(members, List.of(node), List.of())::explain)
-                        .map(why -> "the replica on node " + node + " stays, because " + why))
+                        .map(
+                            reason ->
+                                Remainder.ofPlan(members, List.of(node), List.of())
+                                    .explain(reason, view.labels()))
+                        .map(
+                            why ->
+                                String.format(
+                                    "the replica on node %s stays, because %s",
+                                    view.labels().ofNode(node), why)))
             .toList();
     return shrinks && obstacles.contains(Optional.<String>empty())
         ? Optional.empty()

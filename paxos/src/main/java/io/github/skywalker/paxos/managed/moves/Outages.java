@@ -140,7 +140,7 @@ public final class Outages {
     }
     String state =
         "the catalog has no majority, because its members "
-            + down
+            + view.labels().ofNodes(down)
             + " are down. No node can join, and no replica is moved";
     if (2 * down.stream().filter(possiblyLost::contains).count() < catalog.getMembersCount()) {
       return state;

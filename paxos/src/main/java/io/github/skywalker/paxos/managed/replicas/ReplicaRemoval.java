@@ -160,7 +160,7 @@ public final class ReplicaRemoval {
           "Group {}: the replica is set aside in {}, because {}.",
           labels.ofGroup(group),
           setAside.directory(),
-          labels.in(why));
+          why);
     }
   }
 

@@ -42,7 +42,7 @@ final class ClientCreations {
     if (limit == null) {
       throw new IllegalArgumentException(
           "node "
-              + view.self()
+              + view.selfLabel()
               + " lets clients create no groups of the type \""
               + type
               + "\". Set ManagedOptions.clientsMayCreate on all nodes");

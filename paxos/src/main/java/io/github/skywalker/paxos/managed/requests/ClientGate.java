@@ -147,7 +147,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
               from,
               Replies.to(request, GroupReply.Kind.RETRY)
                   .setDetail(
-                      view.labels().in("node " + view.self() + " does not know the group " + id))
+                      String.format("node %s does not know the group %s", view.selfLabel(), id))
                   .build());
     }
     return (row == null

@@ -9,7 +9,6 @@ import io.github.skywalker.network.requests.KnownGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.util.Labels;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +87,7 @@ final class GroupsInCatalog implements KnownGroups {
     Group catalog = view.local(Catalog.GROUP);
     if (catalog == null) {
       return CompletableFuture.failedFuture(
-          new NodeException(Status.UNAVAILABLE, RequestTargets.notJoined(view.self())));
+          new NodeException(Status.UNAVAILABLE, RequestTargets.notJoined(view)));
     }
     return catalog
         .reads()
@@ -106,10 +105,5 @@ final class GroupsInCatalog implements KnownGroups {
   @Override
   public String describeAbsent(GroupKey group) {
     return RequestTargets.describeAbsent(group);
-  }
-
-  @Override
-  public Labels labels() {
-    return view.labels();
   }
 }

@@ -215,7 +215,7 @@ public final class NodeRouters {
   public void disconnected(int node) {
     peers.remove(node);
     relay.disconnected(node);
-    String why = resources.labels().in("node " + node + " is not connected");
+    String why = "node " + resources.labels().ofNode(node) + " is not connected";
     for (Shard shard : shards) {
       shard.loop.execute(() -> shard.all.forEach(router -> router.unreachable(node, why)));
     }

@@ -83,7 +83,7 @@ final class RelayServer {
         Replies.to(packed, GroupReply.Kind.RETRY)
             .setTicket(packed.getAttempt())
             .setIsUnreachable(true)
-            .setDetail(view.labels().in("node " + view.self() + " " + why))
+            .setDetail("node " + view.selfLabel() + " " + why)
             .build());
   }
 

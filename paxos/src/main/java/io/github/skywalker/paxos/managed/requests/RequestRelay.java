@@ -112,9 +112,9 @@ final class RequestRelay {
     Ticket ticket = tickets.open(node, waiting, part, clock.nanos());
     if (ticket == null) {
       String why =
-          "node " + view.self() + " relays too many requests (NodeOptions.maxOutgoingBytes)";
+          "node " + view.selfLabel() + " relays too many requests (NodeOptions.maxOutgoingBytes)";
       refusal.setStatus(Status.OVERLOADED.name());
-      waiting.reply(refusal.setDetail(view.labels().in(why)).build());
+      waiting.reply(refusal.setDetail(why).build());
       return;
     }
     checkLater();
@@ -163,7 +163,8 @@ final class RequestRelay {
   }
 
   private String notConnected(int node) {
-    return view.labels().in("node " + view.self() + " is not connected to node " + node);
+    return String.format(
+        "node %s is not connected to node %s", view.selfLabel(), view.labels().ofNode(node));
   }
 
   /* Replies. */
@@ -171,11 +172,12 @@ final class RequestRelay {
   /** Takes a reply of another node. Returns false if it answers a request of this node. */
   boolean takes(int node, GroupReply reply) {
     if (reply.getTicket() == 0) {
-      return reply.getDetail().equals(Replies.INVALID_KIND)
+      // A node of version 0.6.0 refuses the packet as a request of an unknown kind.
+      return reply.getKind() == GroupReply.Kind.REFUSED
           && refused(
               node,
               reply.getAttempt(),
-              view.labels().in("node " + node + " runs a version before 0.7.0. Upgrade it"));
+              "node " + view.labels().ofNode(node) + " runs a version before 0.7.0. Upgrade it");
     }
     if (reply.getIsUnreachable()) {
       var unused = refused(node, reply.getTicket(), reply.getDetail());

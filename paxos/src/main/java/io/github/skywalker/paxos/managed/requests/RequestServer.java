@@ -221,7 +221,10 @@ public final class RequestServer {
     if (group == null || !view.serves(row.getId())) {
       refuse(from, targets.notServed(request, row, group), refusal);
     } else if (targets.isFutile(request.getConsistency(), row, group)) {
-      String why = "node " + view.self() + " reaches no majority of " + GroupKey.of(request);
+      String why =
+          String.format(
+              "node %s reaches no majority of %s",
+              view.selfLabel(), GroupKey.of(request).describe(view.labels()));
       refuse(from, targets.retry(request, row, why), refusal);
     } else {
       try {

@@ -68,7 +68,7 @@ final class RequestTargets {
     if (request.getName().isEmpty() && view.catalog().isDeleted(request.getGroup())) {
       from.reply(noGroup(request));
     } else if (catalog == null) {
-      from.reply(again.setDetail(view.labels().in(notJoined(view.self()))).build());
+      from.reply(again.setDetail(notJoined(view)).build());
     } else {
       var unused =
           catalog
@@ -85,8 +85,8 @@ final class RequestTargets {
     }
   }
 
-  static String notJoined(int node) {
-    return "node " + node + " has not joined a cluster yet, or is closing";
+  static String notJoined(ClusterView view) {
+    return "node " + view.selfLabel() + " has not joined a cluster yet, or is closing";
   }
 
   private static GroupReply noGroup(GroupRequest request) {
@@ -106,7 +106,10 @@ final class RequestTargets {
 
   GroupReply notServed(GroupRequest request, CatalogGroup row, @Nullable Group group) {
     String stopped = group == null ? null : group.life().view().stopReason();
-    String why = "node " + view.self() + " does not serve " + GroupKey.of(request);
+    String why =
+        String.format(
+            "node %s does not serve %s",
+            view.selfLabel(), GroupKey.of(request).describe(view.labels()));
     GroupReply reply =
         retry(request, row, why + (stopped == null ? " at present" : ": " + stopped));
     return group != null && group.life().view().failsOnMajority()
@@ -115,12 +118,11 @@ final class RequestTargets {
   }
 
   GroupReply refusal(GroupRequest request, Status status, String why) {
-    return Replies.refusal(request, status, view.labels().in(why));
+    return Replies.refusal(request, status, why);
   }
 
   GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
-    GroupReply.Builder reply =
-        Replies.to(request, GroupReply.Kind.RETRY).setDetail(view.labels().in(why));
+    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
     boolean leads = view.leader(row) == view.self();
     int other = leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement());
     // Two near members that both refuse must not name each other.

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
-import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,7 @@ final class StartProgressTest {
       new StartProgress(
           () -> lagging.isEmpty() ? Map.of() : Map.of(new Finding(Kind.NO_MASTER, "lags"), lagging),
           () -> 10,
-          () -> now,
-          Labels.NONE);
+          () -> now);
 
   private void passPeriod() {
     now += StartProgress.PERIOD_NANOS;

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.controllers.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.Health;
-import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,8 +16,7 @@ final class WarningLogTest {
 
   private final List<Health.Problem> warnings = new ArrayList<>();
   private long now;
-  private final WarningLog warningLog =
-      new WarningLog(() -> List.copyOf(warnings), () -> now, Labels.NONE);
+  private final WarningLog warningLog = new WarningLog(() -> List.copyOf(warnings), () -> now);
 
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {

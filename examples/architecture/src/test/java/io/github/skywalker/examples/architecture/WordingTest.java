@@ -1,0 +1,100 @@
+package io.github.skywalker.examples.architecture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.paxos.runtime.ControlRemarks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A message of the library can be reworded without a change of behaviour. */
+@Tag("lint")
+class WordingTest {
+
+  private static final String SENTENCE =
+      "(?:\\b(?:detail|reason|why|problem|refusal|obstacle|warning)\\b(?:\\(\\))?"
+          + "|get(?:Detail|Message|Refusal|Reason)\\(\\)|text\\(\"detail\"\\))";
+
+  /** A search in a sentence, or its comparison with a constant. */
+  private static final Pattern DECISION =
+      Pattern.compile(
+          String.join(
+              "|",
+              SENTENCE + "\\)?\\s*\\.(?:contains|startsWith|endsWith|matches|indexOf)\\(",
+              SENTENCE + "\\s*\\.equals\\(\\s*(?:\"|[\\w.]*[A-Z_]{4})",
+              "(?:\"|[A-Z_]{4})\\.equals\\(\\s*[\\w.]*" + SENTENCE));
+
+  /** Returns the names of the library's classes whose source has a match. */
+  private static Set<String> classesWith(Pattern pattern) throws IOException {
+    Set<String> found = new TreeSet<>();
+    for (String module : Builds.modules()) {
+      Path sources = Builds.ROOT.resolve(module).resolve("src/main/java");
+      if (module.startsWith("examples")
+          || module.equals("paxos/testkit")
+          || !Files.exists(sources)) {
+        continue;
+      }
+      try (Stream<Path> files = Files.walk(sources)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          if (pattern.matcher(Files.readString(file)).find()) {
+            found.add(file.getFileName().toString().replace(".java", ""));
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void onlyTextsThatThisVersionCannotChangeDecideAnything() throws IOException {
+    assertEquals(
+        Set.of(
+            "Codecs", // RefusedException.DISKS_ARE_FULL
+            "Views", // ControlRemarks.LEADS_ALREADY
+            "Visits", // a refusal of version 0.2.0
+            "Connection", // an alert of the JDK's TLS
+            "Descriptors", // an error of the operating system
+            "NativeLibrary"), // an error of the linker
+        classesWith(DECISION));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "reply.getDetail().equals(Replies.INVALID_KIND)",
+        "detail.contains(NO_FEED)",
+        "String.valueOf(failure.getMessage()).endsWith(END)",
+        "\"it is full\".equals(result.detail())"
+      })
+  void aDecisionByWordingIsFound(String source) {
+    assertTrue(DECISION.matcher(source).find());
+  }
+
+  @Test
+  void theTextsThatReleasedProgramsCompareStay() {
+    assertEquals(
+        "The disks of the group are full; delete data, or enlarge the disks",
+        RefusedException.DISKS_ARE_FULL);
+    assertEquals("the member leads already", ControlRemarks.LEADS_ALREADY);
+  }
+
+  @Test
+  void onlyReleasedCallsAndOldSendersNeedAParser() throws IOException {
+    assertEquals(
+        Set.of("CatalogCalls", "OldTexts"), classesWith(Pattern.compile("Labeling(\\.|::)\\w")));
+    assertEquals(Set.of(), classesWith(Pattern.compile("\\.withNames\\(|::withNames")));
+    assertEquals(
+        Set.of("MachineExceptions", "OldTexts", "ClientConnection", "Dialer"),
+        classesWith(Pattern.compile("WireText(\\.|::)\\w")));
+  }
+}
