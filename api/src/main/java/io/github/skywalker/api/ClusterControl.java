@@ -348,7 +348,7 @@ public interface ClusterControl {
    *     state, or the named replica is still empty or its machines have stopped. {@link
    *     Status#UNAVAILABLE} if that replica does not answer, or if most full members have not heard
    *     of the decision yet. {@link Status#INVALID_NODE} if the named node is no full member, and
-   *     has no digest in the dispute.
+   *     has neither a running replica nor a digest in the dispute.
    */
   default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
     return unsupported();

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ClusterControl;
@@ -222,6 +223,31 @@ final class DecisionTest {
 
       lab.awaitCounts(24, 24, 24);
       assertEquals(List.of(0L, 0L), List.of(lab.repairs(0), lab.repairs(1)));
+    }
+  }
+
+  @Test
+  void aFollowerWithoutADigestInTheDisputeCanBeNamed() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory, 1000)) {
+      HookedWorld world = new HookedWorld();
+      world.drops = message -> message.getGroup() == lab.group && message.hasLearned();
+      lab.cluster.worlds.put(3, world);
+      lab.start(3);
+      lab.cluster.node(3).ready().join();
+      lab.write("x", 1);
+      lab.cluster.catalog(0).setReplicas("g", 4).join();
+      Wait.seconds(30).until(() -> lab.cluster.node(3).groups().contains(lab.group));
+      lab.doubling.addAll(List.of(0, 1));
+      lab.write("x", 12);
+      lab.await(2, State.DISPUTED);
+      lab.hasDigests = false;
+      world.drops = message -> false;
+      Wait.seconds(30).until(() -> lab.report(3).appliedUpTo() == lab.report(0).chosenUpTo());
+      assertFalse(lab.report(0).membership().contains(lab.cluster.id(3)));
+
+      ControlResult result = lab.resolve(0, 3);
+      assertEquals(Status.OK, result.status(), result.detail());
+      lab.awaitCounts(13, 13, 13);
     }
   }
 

@@ -84,15 +84,12 @@ public final class Disputes {
 
   /** See {@link io.github.skywalker.api.ClusterControl#resolveDispute}. */
   public CompletableFuture<ControlResult> resolve(int node) {
-    // A member that was replaced during an outage may have the only right state.
-    if (!roles.full().contains(node) && !life.view().dispute().involves(node)) {
-      return result(
-          Status.INVALID_NODE,
-          String.format(
-              "node %s has no state of the group. Name one of the nodes %s",
-              context.labels().ofNode(node), context.labels().ofNodes(roles.full())));
-    }
+    // A member that was replaced, or a follower, may have the only right state.
+    boolean isKnown = roles.full().contains(node) || life.view().dispute().involves(node);
     GroupCheckpoints files = kept;
+    if (!isKnown && (files == null || context.isWitness())) {
+      return hasNoState(node);
+    }
     if (files == null || life.view().hasEnded()) {
       return result(
           Status.UNAVAILABLE,
@@ -101,8 +98,21 @@ public final class Disputes {
     }
     Decision atCall = life.view().dispute().decision();
     return ask()
-        .thenComposeAsync(answers -> consider(node, atCall, answers, files), context.loop())
+        .thenComposeAsync(
+            answers ->
+                isKnown || answers.containsKey(node)
+                    ? consider(node, atCall, answers, files)
+                    : hasNoState(node),
+            context.loop())
         .thenApplyAsync(result -> result, context.callbacks());
+  }
+
+  private CompletableFuture<ControlResult> hasNoState(int node) {
+    return result(
+        Status.INVALID_NODE,
+        String.format(
+            "node %s has no state of the group. Name one of the nodes %s",
+            context.labels().ofNode(node), context.labels().ofNodes(roles.full())));
   }
 
   /** Exchanges the knowledge of the dispute, and returns the answers with that of this replica. */
