@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -178,6 +179,52 @@ final class DecisionTest {
       restartAndAwait(lab, place);
       assertEquals(24, lab.read(place));
       lab.awaitCounts(24, 24, 24);
+    }
+  }
+
+  @Test
+  void aKeeperRepeatsAFailedCheckpointAndNeedsNoRepairAfterALaterRestart() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      outvoteThird(lab);
+      lab.uncapturing.add(1);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      awaitRepair(lab, 2);
+      lab.uncapturing.clear();
+      VirtualBed.pass(Duration.ofSeconds(15));
+
+      restartAndAwait(lab, 1);
+      assertEquals(24, lab.read(1));
+      assertEquals(0, lab.repairs(1));
+    }
+  }
+
+  @Test
+  void aKeeperThatLagsAtTheDecisionNeedsNoRepairAfterALaterRestart() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      List<HookedWorld> worlds = List.of(lab.hook(0), lab.hook(1));
+      outvoteThird(lab);
+      Wait.seconds(30)
+          .until(
+              () ->
+                  lab.cluster.node(0).isMaster(lab.group)
+                      || lab.cluster.node(1).isMaster(lab.group));
+      int named = lab.cluster.node(0).isMaster(lab.group) ? 0 : 1;
+      int slow = 1 - named;
+      worlds.get(slow).drops =
+          message ->
+              message.getGroup() == lab.group
+                  && (message.hasAccept() || message.hasChosen() || message.hasLearned());
+      lab.cluster.node(named).group("g").propose(new byte[1]).join();
+      assertTrue(lab.report(slow).chosenUpTo() < lab.report(named).chosenUpTo());
+      assertEquals(Status.OK, lab.resolve(named, named).status());
+      worlds.get(slow).drops = message -> false;
+      lab.awaitCounts(25, 25, 25);
+      VirtualBed.pass(Duration.ofSeconds(1));
+      assertEquals(0, lab.repairs(slow));
+
+      restartAndAwait(lab, slow);
+      assertEquals(25, lab.read(slow));
+      assertEquals(0, lab.repairs(slow));
     }
   }
 

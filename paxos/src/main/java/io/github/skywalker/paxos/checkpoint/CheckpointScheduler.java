@@ -247,13 +247,36 @@ public final class CheckpointScheduler {
         at - countsFrom >= share * options.checkpointInstancesAfter(copied)
             || bytes >= share * options.checkpointBytesAfter(copied);
     // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
-    if (spaceNeeded || !asked.isEmpty() || (due && !life.get().isInDispute() && hasBudget())) {
+    if (spaceNeeded
+        || !asked.isEmpty()
+        || (due && !life.get().isInDispute() && hasBudget())
+        || (lacksNamedState() && !pauses() && hasRoom())) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
 
       if (point != null) {
         take(point.image, point.lastChecksum);
       }
     }
+  }
+
+  /**
+   * Returns whether the machines have reached the last decision, and no checkpoint has. A restart
+   * would then lose the named state. Rule H10.
+   */
+  private boolean lacksNamedState() {
+    LifeView now = life.get();
+    long decided = now.dispute().decision().instance();
+    return decided > 0
+        && kept.newest() < decided
+        && decided <= replica.chosenUpTo()
+        && now.hasStarted()
+        && now.offersState()
+        && !now.isStopped()
+        && !NoMachine.isIn(options);
+  }
+
+  private boolean hasRoom() {
+    return space.copiesLittle() || cleaner.hasRoomFor(space.roomBytes());
   }
 
   /** Only a checkpoint that nobody waits for asks the budget. Rule Q18. */
@@ -307,9 +330,7 @@ public final class CheckpointScheduler {
 
   /** Like {@link #take}, but completes with 0 if the disk has no room for the checkpoint. */
   public CompletableFuture<Long> takeIfRoom() {
-    return space.copiesLittle() || cleaner.hasRoomFor(space.roomBytes())
-        ? take()
-        : CompletableFuture.completedFuture(0L);
+    return hasRoom() ? take() : CompletableFuture.completedFuture(0L);
   }
 
   /**
@@ -635,6 +656,9 @@ public final class CheckpointScheduler {
           instance,
           printable(why));
       observer.checkpointFailed(options.id(), ExceptionText.rawMessage(why));
+      if (lacksNamedState()) {
+        loop.at(failedAt + PAUSE_NANOS, this::consider); // An idle group has no further step.
+      }
     }
     Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
     fail(waiting, status, "it could not be written: " + ExceptionText.rawMessage(why), why);
