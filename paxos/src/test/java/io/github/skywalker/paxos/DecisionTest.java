@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -295,6 +298,40 @@ final class DecisionTest {
       ControlResult result = lab.resolve(0, 3);
       assertEquals(Status.OK, result.status(), result.detail());
       lab.awaitCounts(13, 13, 13);
+    }
+  }
+
+  @Test
+  void aBackupThroughAnOverruledNodeHasTheNamedState() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.doubling.add(0);
+      lab.write("x", 12);
+      lab.await(0, State.DISPUTED);
+      lab.awaitCounts(24, 12, 12);
+      lab.doubling.clear();
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      assertEquals(State.REBUILDING, lab.report(1).state());
+
+      Path backup = directory.resolve("backup");
+      ClusterBackup.of(lab.cluster.node(1)).writeTo(backup);
+
+      List<ManagedRestore.Host> hosts =
+          IntStream.range(0, 3)
+              .mapToObj(
+                  place ->
+                      new ManagedRestore.Host(
+                          Address.parse(lab.cluster.address(place)), "zone-" + place))
+              .toList();
+      ManagedRestore restore = ManagedRestore.of(backup, hosts);
+      for (int place = 0; place < 3; place++) {
+        lab.cluster.loseDisk(place);
+        restore.createNode(hosts.get(place).address(), lab.cluster.dataDirectory(place));
+      }
+      for (int place = 0; place < 3; place++) {
+        lab.start(place);
+      }
+      lab.cluster.node(0).ready().join();
+      assertEquals(24, lab.read(0));
     }
   }
 

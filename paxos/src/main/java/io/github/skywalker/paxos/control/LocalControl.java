@@ -201,6 +201,11 @@ public final class LocalControl implements NodeControl {
     if (checkpointing == null) {
       return failed("the node keeps its data in memory only");
     }
+    // An overruled replica still writes a last checkpoint, which no backup may get. Rule H10.
+    if (found.life().view().isRebuilding()) {
+      return failed(
+          "No checkpoint of group " + group + ": its state is being rebuilt on this node");
+    }
     return found.life().view().isWaiting()
         ? found
             .failedCommands()
