@@ -9,14 +9,17 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.paxos.backup.ManagedSource;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -326,6 +329,45 @@ final class DecisionTest {
       for (int place = 0; place < 3; place++) {
         lab.cluster.loseDisk(place);
         restore.createNode(hosts.get(place).address(), lab.cluster.dataDirectory(place));
+      }
+      for (int place = 0; place < 3; place++) {
+        lab.start(place);
+      }
+      lab.cluster.node(0).ready().join();
+      assertEquals(24, lab.read(0));
+    }
+  }
+
+  /** The overruled node has missed the decision, or has not fetched the named state yet. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecoveryFromTheDirectoriesHasTheNamedState(boolean wasDown) throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = lab.hook(2);
+      outvoteThird(lab);
+      lab.cluster.node(2).control().local().checkpoint(lab.group).join();
+      world.drops = message -> message.hasCheckpointOffer();
+      if (wasDown) {
+        lab.cluster.stop(2);
+      }
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      VirtualBed.pass(Duration.ofSeconds(1));
+      lab.cluster.close();
+
+      List<Path> remaining = List.of(lab.cluster.dataDirectory(2), lab.cluster.dataDirectory(0));
+      List<Member> members = new ArrayList<>();
+      for (int place = 0; place < 3; place++) {
+        Address address = Address.parse(lab.cluster.address(place));
+        members.add(new Member(place + 1, address.host(), address.port()));
+      }
+      lab.cluster.nodeOptions = node -> node.clusterName("second");
+      try (ManagedSource source = ManagedSource.inSurvivors(remaining).orElseThrow()) {
+        ManagedRestore restore = source.restoreAs("second", members);
+        for (int place = 0; place < 3; place++) {
+          lab.cluster.replaceDisk(place);
+          restore.createNode(
+              Address.parse(lab.cluster.address(place)), lab.cluster.dataDirectory(place));
+        }
       }
       for (int place = 0; place < 3; place++) {
         lab.start(place);

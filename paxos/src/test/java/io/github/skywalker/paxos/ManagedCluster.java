@@ -195,6 +195,11 @@ public final class ManagedCluster implements AutoCloseable {
   /** Stops a node, and gives its place an empty data directory. */
   public void loseDisk(int place) {
     stop(place);
+    replaceDisk(place);
+  }
+
+  /** Gives a place without a running node an empty data directory. */
+  void replaceDisk(int place) {
     disks.merge(place, 1, Integer::sum);
   }
 

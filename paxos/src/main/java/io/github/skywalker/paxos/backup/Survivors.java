@@ -139,6 +139,7 @@ final class Survivors implements Closeable {
   private void add(int group) throws IOException {
     List<SurvivingNode> hosts = new ArrayList<>();
     SavedCheckpoint checkpoint = null;
+    int round = 0;
     Membership founding = LogRecordCodec.NO_FOUNDERS;
     long cleanedUpTo = Long.MAX_VALUE;
     for (SurvivingNode node : nodes) {
@@ -149,8 +150,13 @@ final class Survivors implements Closeable {
       hosts.add(node);
       cleanedUpTo = Math.min(cleanedUpTo, node.records().cleanedUpTo(group));
       SavedCheckpoint found = node.isWitness() ? null : node.checkpoint(group);
-      if (instanceOf(found) > instanceOf(checkpoint)) {
+      boolean hasState =
+          !node.isWitness() && instanceOf(found) >= node.records().cleanedUpTo(group);
+      int itsRound = hasState ? node.decisionRound(group) : 0;
+      // A newer checkpoint may hold a state that a decision has overruled. Rule H10.
+      if (itsRound > round || (itsRound == round && instanceOf(found) > instanceOf(checkpoint))) {
         checkpoint = found;
+        round = itsRound;
       }
       if (state != null && founding.members().isEmpty()) {
         founding = state.founding();

@@ -1,8 +1,10 @@
 package io.github.skywalker.paxos.copy;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.OfflineLog;
@@ -114,6 +116,26 @@ public final class SurvivingNode implements Closeable {
   /** See {@link GroupMarkers#disputedInstance}. */
   public long disputedInstance(int group) throws IOException {
     return GroupCheckpoints.openReadOnly(node.directory(), group).markers().disputedInstance();
+  }
+
+  /**
+   * Returns the round of the last decision that the replica of a group has carried out; 0 if there
+   * is none, or its record is damaged. Rule H10.
+   */
+  public int decisionRound(int group) throws IOException {
+    try {
+      DisputeRecord stored =
+          DisputeRecord.parseFrom(
+              GroupCheckpoints.openReadOnly(node.directory(), group)
+                  .markers()
+                  .differentStates()
+                  .read());
+      int round = stored.getDecision().getRound();
+      return stored.getStanding() == DisputeRecord.Standing.OVERRULED ? round - 1 : round;
+    } catch (DamagedException | InvalidProtocolBufferException damaged) {
+      log.warn("Group {}: {}", group, damaged.getMessage());
+      return 0;
+    }
   }
 
   /** Returns the value of an instance; null if the log has none. */
