@@ -378,6 +378,24 @@ final class DecisionTest {
   }
 
   @Test
+  void aCallDoesNotSucceedIfTheNamedNodeIsLostAfterItsAnswer() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      HookedWorld world = lab.hook(2);
+      outvoteThird(lab);
+      world.loses =
+          message ->
+              message.hasPiece()
+                  || message.getMachinesTold().getDispute().getDecision().getRound() > 0;
+
+      assertEquals(Status.UNAVAILABLE, lab.resolve(0, 2).status());
+      lab.cluster.stop(2);
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+      lab.await(1, State.SERVING);
+      assertEquals(24, lab.read(1));
+    }
+  }
+
+  @Test
   void aNodeWhoseStateWasReplacedCannotBeNamed() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       outvoteThird(lab);

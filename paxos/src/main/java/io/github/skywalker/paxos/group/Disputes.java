@@ -364,6 +364,14 @@ public final class Disputes {
           Status.CONFLICT,
           "another call has named node " + context.labels().ofNode(winner) + " at the same time");
     }
+    if (!answers.containsKey(node)) { // Its state may have ended since its last answer.
+      return result(
+          Status.UNAVAILABLE,
+          String.format(
+              "the decision is stored here, but node %s no longer answers. Repeat the call when it"
+                  + " is connected. If its state is lost, name another node",
+              context.labels().ofNode(node)));
+    }
     List<Integer> silent =
         roles.full().stream().filter(each -> !answers.containsKey(each)).toList();
     return 2 * silent.size() > roles.full().size()
