@@ -15,17 +15,15 @@ module io.github.skywalker.paxos {
   exports io.github.skywalker.paxos;
   exports io.github.skywalker.paxos.backup;
   exports io.github.skywalker.paxos.operations;
-  exports io.github.skywalker.paxos.checkpoint to
-      io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.codec to
-      io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.copy to
-      io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.core to
-      io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.group to
       io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.machines to
+  exports io.github.skywalker.paxos.group.checkpoint to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.group.copy to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.protocol.core to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.runtime.codec to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to
       io.github.skywalker.testkit;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
-import io.github.skywalker.paxos.copy.SurvivingNode;
+import io.github.skywalker.paxos.group.copy.SurvivingNode;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.simulation.CrashDisk.Operation;

@@ -7,8 +7,8 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.peers.GrantStamp;
+import io.github.skywalker.paxos.protocol.core.Message;
+import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import java.util.List;
 
 /** One message of each kind, and values of each kind. */

@@ -40,7 +40,7 @@ final class StateComparisonTest {
   @TempDir Path directory;
 
   private final Logger logger =
-      (Logger) LoggerFactory.getLogger("io.github.skywalker.paxos.digest");
+      (Logger) LoggerFactory.getLogger("io.github.skywalker.paxos.group.digest");
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final List<Set<Integer>> observed = new CopyOnWriteArrayList<>();
   private final AtomicInteger digestsSent = new AtomicInteger();

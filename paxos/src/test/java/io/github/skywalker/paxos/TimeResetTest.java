@@ -17,7 +17,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.Restore;
-import io.github.skywalker.paxos.time.TimeCheck;
+import io.github.skywalker.paxos.controllers.time.TimeCheck;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.api.UnavailableStateException;
 import io.github.skywalker.machine.Skips;
-import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
+import io.github.skywalker.paxos.group.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;

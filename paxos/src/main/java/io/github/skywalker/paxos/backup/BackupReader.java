@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.copy.SavedGroup;
-import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
-import io.github.skywalker.paxos.copy.ValueConverter;
+import io.github.skywalker.paxos.group.copy.SavedGroup;
+import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.group.copy.ValueConverter;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;

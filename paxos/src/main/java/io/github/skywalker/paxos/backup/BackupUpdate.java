@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
-import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.LogPiece;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;

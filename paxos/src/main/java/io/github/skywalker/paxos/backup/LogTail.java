@@ -9,7 +9,7 @@ import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
-import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.managed.messages.LogCut;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.LogPiece;

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
-import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.paxos.runtime.CallClock;

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
-import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.group.copy.SavedGroup;
 import java.util.List;
 import java.util.SortedSet;
 

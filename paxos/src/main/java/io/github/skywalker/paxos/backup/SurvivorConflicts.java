@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
-import io.github.skywalker.paxos.codec.LogRecordCodec;
-import io.github.skywalker.paxos.copy.SurvivingNode;
+import io.github.skywalker.paxos.group.copy.SurvivingNode;
+import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.node.PeerRecord;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.github.skywalker.paxos.group;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.codec.AnnouncementCodec;
-import io.github.skywalker.paxos.codec.AnnouncementCodec.Announcement;
-import io.github.skywalker.paxos.codec.Phase2Codec;
+import io.github.skywalker.paxos.runtime.codec.AnnouncementCodec;
+import io.github.skywalker.paxos.runtime.codec.AnnouncementCodec.Announcement;
+import io.github.skywalker.paxos.runtime.codec.Phase2Codec;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NodeIds;
 import io.github.skywalker.util.RunLoop;

@@ -7,7 +7,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Clock;

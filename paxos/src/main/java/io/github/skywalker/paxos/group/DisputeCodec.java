@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.life.Decision;
-import io.github.skywalker.paxos.life.DisputeState;
-import io.github.skywalker.paxos.life.Evidence;
-import io.github.skywalker.paxos.life.Waiters;
+import io.github.skywalker.paxos.protocol.life.Decision;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
+import io.github.skywalker.paxos.protocol.life.Evidence;
+import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.proto.DisputeRecord;
 import java.util.List;
 

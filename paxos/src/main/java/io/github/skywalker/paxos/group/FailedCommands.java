@@ -10,7 +10,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
-import io.github.skywalker.paxos.life.Waiters;
+import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.util.ExceptionText;

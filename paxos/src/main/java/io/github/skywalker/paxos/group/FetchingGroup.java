@@ -2,11 +2,11 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
-import io.github.skywalker.paxos.checkpoint.CheckpointReceiver;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.life.Decision;
-import io.github.skywalker.paxos.life.LifeEvent;
-import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointReceiver;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.life.Decision;
+import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

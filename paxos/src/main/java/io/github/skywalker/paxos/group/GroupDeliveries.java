@@ -3,8 +3,8 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.core.Deliveries;
+import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.protocol.core.Deliveries;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.digest.StateComparison;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.storage.checkpoint.CheckedFile;

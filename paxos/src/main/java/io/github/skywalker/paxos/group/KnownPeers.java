@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.group;
 
 import com.google.common.primitives.Ints;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import java.util.Arrays;
 
 /**

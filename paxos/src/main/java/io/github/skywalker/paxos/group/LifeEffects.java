@@ -2,10 +2,10 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.life.LifeEffect;
-import io.github.skywalker.paxos.life.LifeEvent;
-import io.github.skywalker.paxos.life.StateFault;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.life.LifeEffect;
+import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.life.Life;
-import io.github.skywalker.paxos.life.LifeEffect;
-import io.github.skywalker.paxos.life.LifeEvent;
-import io.github.skywalker.paxos.life.LifeView;
-import io.github.skywalker.paxos.life.Situation;
+import io.github.skywalker.paxos.protocol.life.Life;
+import io.github.skywalker.paxos.protocol.life.LifeEffect;
+import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.LifeView;
+import io.github.skywalker.paxos.protocol.life.Situation;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
 

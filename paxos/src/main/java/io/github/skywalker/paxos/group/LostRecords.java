@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;

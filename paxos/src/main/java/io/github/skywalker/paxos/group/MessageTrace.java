@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.core.Outcome;
-import io.github.skywalker.paxos.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Message;
+import io.github.skywalker.paxos.protocol.core.Outcome;
+import io.github.skywalker.paxos.protocol.core.Ready;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.life.Copy;
+import io.github.skywalker.paxos.protocol.life.Copy;
 
 /** The replicas of other nodes, as their heartbeats have reported them. Thread: any. */
 public interface PeerCopies {

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Sets;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class PeerEvents {
   interface Subscriber {
     GroupView view();
 
-    /** See {@link io.github.skywalker.paxos.core.Replica#needsGrants}. */
+    /** See {@link io.github.skywalker.paxos.protocol.core.Replica#needsGrants}. */
     void checkGrants(boolean areSettled);
 
     void post(Event event);

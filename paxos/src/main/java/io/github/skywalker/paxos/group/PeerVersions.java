@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.peers.Participation;
-import io.github.skywalker.paxos.peers.VersionReport;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

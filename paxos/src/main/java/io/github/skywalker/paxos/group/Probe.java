@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.controllers.ChangedGroups;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Ready;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Replica;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 
 /** Observes the steps of all groups of a node. Tests use it to check the protocol. */
 public interface Probe extends ChangedGroups.Observer {

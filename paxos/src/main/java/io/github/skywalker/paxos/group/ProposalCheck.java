@@ -9,7 +9,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.QueueLimit;
-import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

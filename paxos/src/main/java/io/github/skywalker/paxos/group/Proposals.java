@@ -20,7 +20,7 @@ import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.network.requests.Callbacks;
 import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.network.requests.ProposalCondition;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;

@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.Applier;
-import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
-import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
-import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.life.Decision;
-import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.checkpoint.NewMachines;
+import io.github.skywalker.paxos.protocol.core.Message;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Master;
-import io.github.skywalker.paxos.core.Lease;
-import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.life.LifeView;
-import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.protocol.core.Lease;
+import io.github.skywalker.paxos.protocol.core.Replica;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.util.Clock;
 import java.util.Optional;
 

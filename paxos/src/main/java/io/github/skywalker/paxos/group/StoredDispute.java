@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.group;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.github.skywalker.paxos.life.DisputeState;
-import io.github.skywalker.paxos.life.StateFault;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
+import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.proto.DisputeRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.machine.ApplyQueue;
-import io.github.skywalker.paxos.core.Ready;
-import io.github.skywalker.paxos.core.Write;
+import io.github.skywalker.paxos.protocol.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Write;
 import java.util.ArrayDeque;
 
 /**

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.life.Copy;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
@@ -10,7 +9,8 @@ import io.github.skywalker.paxos.managed.placement.FailedMembers;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;

@@ -37,7 +37,7 @@ import io.github.skywalker.paxos.managed.requests.FeedRequests;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.paxos.managed.requests.RequestServer;
-import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.managed;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer;
 import java.util.ArrayList;

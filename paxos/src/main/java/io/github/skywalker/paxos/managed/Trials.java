@@ -1,13 +1,13 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.life.Copy;
-import io.github.skywalker.paxos.life.LifeView;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.node;
 import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.PeerVersions;
-import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.node;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.util.Labels;

@@ -6,7 +6,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.util.Labels;
 import java.time.Duration;

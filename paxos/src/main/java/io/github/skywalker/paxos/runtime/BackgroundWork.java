@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.NodeStatistics;
-import io.github.skywalker.paxos.budget.WorkBudget;
+import io.github.skywalker.paxos.protocol.budget.WorkBudget;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.EnumMap;

@@ -6,7 +6,7 @@ import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.network.BoundAddress;
-import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;

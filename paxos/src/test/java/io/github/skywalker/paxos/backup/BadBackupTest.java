@@ -9,7 +9,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
-import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.group.copy.SavedGroup;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DurableFiles;

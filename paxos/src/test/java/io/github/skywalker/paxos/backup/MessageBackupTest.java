@@ -23,7 +23,7 @@ import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.Wait;
-import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.github.skywalker.paxos.copy.SurvivingNode;
+import io.github.skywalker.paxos.group.copy.SurvivingNode;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogNode;

@@ -6,7 +6,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.paxos.TestCluster;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.BackgroundWork;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.virtual.VirtualTime;

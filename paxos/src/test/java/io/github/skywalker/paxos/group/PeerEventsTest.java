@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.RunLoop;

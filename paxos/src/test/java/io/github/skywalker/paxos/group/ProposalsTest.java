@@ -14,7 +14,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.paxos.TestCluster;
-import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.ThreadLoop;

@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.node;
 
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.github.skywalker.paxos.controllers.ChangedGroups;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

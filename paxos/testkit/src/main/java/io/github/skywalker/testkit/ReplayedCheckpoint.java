@@ -2,9 +2,9 @@ package io.github.skywalker.testkit;
 
 import io.github.skywalker.machine.CheckpointSource;
 import io.github.skywalker.machine.feed.FeedState;
-import io.github.skywalker.paxos.checkpoint.CheckpointRequests;
-import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
-import io.github.skywalker.paxos.machines.CheckpointMachines;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointMachines;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointRequests;
+import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import java.io.Closeable;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies the {@link Rules} to the classes of all modules, and to samples that break them. */
@@ -41,32 +42,31 @@ class ArchitectureTest {
       storage       | com.sun.management.ThreadMXBean field;
       network       | io.github.skywalker.storage.LogStore field;
       network       | @picocli.CommandLine.Option(names = "-a") int annotated;
-      machine       | io.github.skywalker.paxos.core.Replica field;
+      machine       | io.github.skywalker.paxos.protocol.core.Replica field;
       machine       | org.rocksdb.RocksDB field;
-      machine.rocksdb   | io.github.skywalker.paxos.space.VolumePlan field;
+      machine.rocksdb   | io.github.skywalker.paxos.protocol.space.VolumePlan field;
       machine.rocksdb   | io.github.skywalker.machine.Applier field;
-      paxos.controllers | io.github.skywalker.paxos.managed.catalog.ClusterView field;
       paxos         | io.github.skywalker.machine.rocksdb.Row field;
       paxos         | org.springframework.context.Lifecycle field;
       paxos         | ch.qos.logback.classic.Logger field;
-      paxos.core    | io.github.skywalker.paxos.PaxosNode field;
-      paxos.core    | io.github.skywalker.api.Node field;
-      paxos.core    | io.github.skywalker.util.ThreadLoop field;
-      paxos.core    | io.github.skywalker.machine.Applier field;
-      paxos.core    | org.slf4j.Logger field;
-      paxos.core    | java.sql.Connection field;
-      paxos.core    | void call(io.github.skywalker.api.ProposeCallback c) { c.done(null); }
-      paxos.core    | long call = System.nanoTime();
-      paxos.core    | java.util.function.LongSupplier reference = System::nanoTime;
-      paxos.core    | Runnable lambda = () -> java.util.Set.of(1, 2);
-      paxos.core    | Object inherited = java.util.List.of().parallelStream();
-      paxos.peers   | io.github.skywalker.paxos.core.Replica field;
-      paxos.peers   | Object created = new java.util.Random();
+      paxos.protocol.core | io.github.skywalker.paxos.PaxosNode field;
+      paxos.protocol.core | io.github.skywalker.api.Node field;
+      paxos.protocol.core | io.github.skywalker.util.ThreadLoop field;
+      paxos.protocol.core | io.github.skywalker.machine.Applier field;
+      paxos.protocol.core | org.slf4j.Logger field;
+      paxos.protocol.core | java.sql.Connection field;
+      paxos.protocol.core | void call(io.github.skywalker.api.ProposeCallback c) { c.done(null); }
+      paxos.protocol.core | long call = System.nanoTime();
+      paxos.protocol.core | java.util.function.LongSupplier reference = System::nanoTime;
+      paxos.protocol.core | Runnable lambda = () -> java.util.Set.of(1, 2);
+      paxos.protocol.core | Object inherited = java.util.List.of().parallelStream();
+      paxos.protocol.heartbeats | io.github.skywalker.paxos.protocol.core.Replica field;
+      paxos.protocol.heartbeats | Object created = new java.util.Random();
       machine       | Object file = java.nio.file.Path.of("a");
       network       | Object now = java.time.Instant.now();
       storage       | String uptime = "/proc/uptime";
       examples.echo | io.github.skywalker.storage.LogStore field;
-      examples.echo | io.github.skywalker.paxos.core.Replica field;
+      examples.echo | io.github.skywalker.paxos.protocol.core.Replica field;
       examples.saber   | Object world = new io.github.skywalker.paxos.runtime.SystemWorld();
       examples.service | io.github.skywalker.paxos.tool.logging.LogSetup field;
       examples.ledger  | io.github.skywalker.examples.journey.server.Server field;
@@ -112,6 +112,30 @@ class ArchitectureTest {
   @Test
   void eachModuleUsesOnlyTheAllowedModulesAndLibraries() {
     rules.modules().check(classes);
+  }
+
+  @Test
+  void thePackagesOfPaxosUseEachOtherInOneDirection() {
+    rules.layers().check(classes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "controllers.sample, managed.catalog.ClusterView",
+    "runtime.sample, group.Group",
+    "node, PaxosNode",
+    "unlisted, protocol.core.Replica"
+  })
+  void aUseOfAnEarlierPackageOrAnUnlistedPackageIsFound(
+      String from, String to, @TempDir Path directory) throws IOException {
+    String used = ROOT + "paxos." + to;
+    Builds.compile(
+        directory, Map.of(ROOT + "paxos." + from, "class Sample { " + used + " field; }"));
+    JavaClasses sample = new ClassFileImporter().importPath(directory);
+
+    String report = new Rules(sample).layers().evaluate(sample).getFailureReport().toString();
+
+    assertTrue(report.contains(".Sample uses " + used), report);
   }
 
   @Test

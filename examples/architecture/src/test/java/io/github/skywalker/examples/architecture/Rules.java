@@ -89,14 +89,27 @@ final class Rules {
               "testkit",
               "api util proto simulation storage storage.disk network machine paxos" + PROTOBUF));
 
-  private static final String CORE = ROOT + "paxos.core";
-  private static final String PEERS = ROOT + "paxos.peers";
-  private static final String LIFE = ROOT + "paxos.life";
-  private static final String BUDGET = ROOT + "paxos.budget";
-  private static final String SPACE = ROOT + "paxos.space";
+  /**
+   * The packages at the top of the module {@code paxos}. Each one uses only those after it. The
+   * empty name is the package of {@code PaxosNode}.
+   */
+  private static final List<String> LAYERS =
+      List.of(
+          "simulation",
+          "",
+          "node",
+          "backup",
+          "operations",
+          "managed",
+          "controllers",
+          "group",
+          "runtime",
+          "protocol");
 
-  private static final String CONTROLLERS = ROOT + "paxos.controllers";
-  private static final String MANAGED = ROOT + "paxos.managed";
+  private static final String PROTOCOL = ROOT + "paxos.protocol";
+  private static final String CORE = PROTOCOL + ".core";
+  private static final String HEARTBEATS = PROTOCOL + ".heartbeats";
+
   private static final String DATA_PATHS = ROOT + "paxos.DataPaths";
   private static final String MACHINE_SPACE = ROOT + "machine.space";
 
@@ -142,6 +155,28 @@ final class Rules {
   /** Examples may use any library, the promised API, and the module {@code examples/service}. */
   ArchRule modules() {
     return classes().should(useOnly("the allowed modules and libraries", Rules::moduleMayUse));
+  }
+
+  /** The packages at the top of the module {@code paxos} use each other in one direction. */
+  ArchRule layers() {
+    return classes()
+        .that(DescribedPredicate.describe("are in paxos", type -> isInPaxos(type.getName())))
+        .should(useOnly("the same or later packages of " + LAYERS, Rules::layerMayUse));
+  }
+
+  /** A class whose package is missing in {@link #LAYERS} may use nothing. */
+  private static boolean layerMayUse(JavaClass from, String to) {
+    int layer = layerOf(from.getName());
+    return layer >= 0 && (!isInPaxos(to) || layerOf(to) >= layer);
+  }
+
+  private static boolean isInPaxos(String type) {
+    return type.startsWith(ROOT) && moduleOf(type).equals("paxos");
+  }
+
+  private static int layerOf(String type) {
+    String name = type.substring((ROOT + "paxos.").length());
+    return LAYERS.indexOf(name.substring(0, Math.max(0, name.indexOf('.'))));
   }
 
   /** A program can use each promised type and member without naming an internal type. */
@@ -198,8 +233,7 @@ final class Rules {
   ArchRule core() {
     return classes()
         .that()
-        .resideInAnyPackage(
-            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..", MACHINE_SPACE)
+        .resideInAnyPackage(PROTOCOL + "..", MACHINE_SPACE)
         .and()
         .doNotHaveFullyQualifiedName(SHARE)
         .should(
@@ -207,14 +241,13 @@ final class Rules {
                 "pure types",
                 (from, to) ->
                     isPure(from, to, new HashSet<>())
-                        && !(isWithin(from.getName(), PEERS) && isWithin(to, CORE))));
+                        && !(isWithin(from.getName(), HEARTBEATS) && isWithin(to, CORE))));
   }
 
   ArchRule determinism() {
     return noClasses()
         .that()
-        .resideInAnyPackage(
-            CORE + "..", PEERS + "..", LIFE + "..", SPACE + "..", BUDGET + "..", ROOT + "machine..")
+        .resideInAnyPackage(PROTOCOL + "..", ROOT + "machine..")
         .and()
         .doNotHaveFullyQualifiedName(SHARE)
         .and()
@@ -293,9 +326,6 @@ final class Rules {
           && (isWithin(to, MACHINE_SPACE) || to.equals(DATA_PATHS))) {
         return true;
       }
-      if (isWithin(from.getName(), CONTROLLERS) && isWithin(to, MANAGED)) {
-        return false;
-      }
       return other.equals(module)
           || allowed.contains(other)
           || (isExample && (PromisedApi.contains(to) || other.equals("examples.service")));
@@ -319,7 +349,9 @@ final class Rules {
     String outermost = type.replaceFirst("\\$.*", "");
     return switch (moduleOf(type)) {
       case "paxos" ->
-          (isWithin(type, CORE) || isWithin(type, PEERS) || isOwnPurePackage(from, type))
+          (isWithin(type, CORE)
+                  || isWithin(type, HEARTBEATS)
+                  || packageOf(type).equals(from.getPackageName()))
               && !(type.equals(READS) && accesses(from, READS));
       case "api" ->
           (type.equals(CALLBACK) && !accesses(from, CALLBACK))
@@ -337,11 +369,6 @@ final class Rules {
       case "machine" -> usesOnlyPureTypes(type, asked);
       default -> false;
     };
-  }
-
-  private static boolean isOwnPurePackage(JavaClass from, String type) {
-    return Stream.of(LIFE, SPACE, BUDGET)
-        .anyMatch(each -> isWithin(from.getName(), each) && isWithin(type, each));
   }
 
   private boolean usesOnlyPureTypes(String type, Set<String> asked) {

@@ -24,7 +24,7 @@ record BrokenBuild(String name, String file, String text, String replacement) {
   private static final Path ROOT =
       Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../..").normalize();
 
-  private static final String CORE = "paxos/src/main/java/io/github/skywalker/paxos/core/";
+  private static final String CORE = "paxos/src/main/java/io/github/skywalker/paxos/protocol/core/";
   private static final String REQUESTS =
       "network/src/main/java/io/github/skywalker/network/requests/";
 

@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.controllers.disk;
 
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
-import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.controllers.disk;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogWriter;

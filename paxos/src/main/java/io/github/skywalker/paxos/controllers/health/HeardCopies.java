@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.paxos.group.PeerCopies;
-import io.github.skywalker.paxos.life.Copy;
-import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.Participation;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.util.Clock;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import io.github.skywalker.paxos.peers.Heartbeats.GroupProgress;
-import io.github.skywalker.paxos.peers.Hosting;
-import io.github.skywalker.paxos.peers.Participation;
-import io.github.skywalker.paxos.peers.StateCondition;
-import io.github.skywalker.paxos.peers.VersionReport;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
+import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 
 /**
  * One group on a peer, as its heartbeats have reported it. The numbers change in place.

@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import io.github.skywalker.paxos.controllers.ChangedGroups;
-import io.github.skywalker.paxos.peers.Heartbeats;
-import io.github.skywalker.paxos.peers.Hosting;
-import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
+import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.List;

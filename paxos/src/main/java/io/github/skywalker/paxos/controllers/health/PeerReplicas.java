@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.paxos.peers.MemberRoles;
-import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.util.Clock;
 import java.util.List;
 

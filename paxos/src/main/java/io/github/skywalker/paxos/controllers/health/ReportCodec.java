@@ -7,7 +7,7 @@ import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.NodeReport.Problem;
 import io.github.skywalker.api.NodeReport.ProblemKind;
-import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.GroupProblem;
 import io.github.skywalker.proto.GroupStatus;
 import io.github.skywalker.proto.NodeProblem;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.controllers.masters;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
-import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import org.slf4j.Logger;

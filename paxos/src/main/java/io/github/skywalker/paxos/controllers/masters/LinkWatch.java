@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.controllers.masters;
 
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.peers.Heartbeats;
-import io.github.skywalker.paxos.peers.LinkReport;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
+import io.github.skywalker.paxos.protocol.heartbeats.LinkReport;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.controllers.masters;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.github.skywalker.paxos.peers.MasterReport;
+import io.github.skywalker.paxos.protocol.heartbeats.MasterReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

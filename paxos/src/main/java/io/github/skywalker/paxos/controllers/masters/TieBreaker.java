@@ -6,7 +6,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;

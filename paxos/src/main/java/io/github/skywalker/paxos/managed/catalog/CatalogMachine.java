@@ -5,7 +5,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.paxos.controllers.ChangedGroups;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogResult;

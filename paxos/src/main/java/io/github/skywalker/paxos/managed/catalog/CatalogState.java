@@ -5,7 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogMove;

@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.life.Copy;
-import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Comparator;
 import java.util.HashMap;

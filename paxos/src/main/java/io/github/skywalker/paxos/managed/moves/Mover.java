@@ -17,7 +17,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.peers.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;

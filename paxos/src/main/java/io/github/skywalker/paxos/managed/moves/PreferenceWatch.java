@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.controllers.WorkList;
 import io.github.skywalker.paxos.controllers.masters.MasterPreferences;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.managed.placement;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;

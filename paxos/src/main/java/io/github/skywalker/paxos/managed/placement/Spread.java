@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.managed.placement;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.life.Copy;
-import io.github.skywalker.paxos.life.Remainder;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;

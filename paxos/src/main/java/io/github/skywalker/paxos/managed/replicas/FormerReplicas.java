@@ -2,13 +2,13 @@ package io.github.skywalker.paxos.managed.replicas;
 
 import io.github.skywalker.api.Master;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.life.Copy;
-import io.github.skywalker.paxos.life.Remainder;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.peers.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;

@@ -6,7 +6,7 @@ import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
-import io.github.skywalker.paxos.copy.SetAside;
+import io.github.skywalker.paxos.group.copy.SetAside;
 import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;

@@ -3,9 +3,9 @@ package io.github.skywalker.paxos.controllers.health;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.controllers.ChangedGroups;
-import io.github.skywalker.paxos.peers.Heartbeats;
-import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

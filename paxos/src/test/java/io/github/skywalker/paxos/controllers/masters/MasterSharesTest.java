@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.paxos.controllers.masters.MasterShares.Step;
-import io.github.skywalker.paxos.peers.MasterReport;
+import io.github.skywalker.paxos.protocol.heartbeats.MasterReport;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;

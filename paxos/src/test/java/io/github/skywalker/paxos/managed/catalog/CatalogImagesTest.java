@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.Setbacks;
+import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;

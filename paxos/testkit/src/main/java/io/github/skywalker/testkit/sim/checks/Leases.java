@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.HostClock;
 import io.github.skywalker.testkit.sim.world.Judge;

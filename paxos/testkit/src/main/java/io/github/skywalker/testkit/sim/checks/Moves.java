@@ -1,8 +1,8 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.MembershipChange;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;

@@ -2,10 +2,10 @@ package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.core.HeldInstances;
-import io.github.skywalker.paxos.core.Ready;
-import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.core.Write;
+import io.github.skywalker.paxos.protocol.core.HeldInstances;
+import io.github.skywalker.paxos.protocol.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Write;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.SimProcess;

@@ -1,11 +1,11 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Outcome;
-import io.github.skywalker.paxos.core.Ready;
-import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Outcome;
+import io.github.skywalker.paxos.protocol.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;

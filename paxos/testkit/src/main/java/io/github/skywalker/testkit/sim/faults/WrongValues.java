@@ -3,7 +3,7 @@ package io.github.skywalker.testkit.sim.faults;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Network.Lane;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Learned;
 import io.github.skywalker.testkit.sim.checks.Oracle;

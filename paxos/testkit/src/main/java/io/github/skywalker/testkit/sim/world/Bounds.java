@@ -1,9 +1,9 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.core.HeldInstances;
-import io.github.skywalker.paxos.core.Ready;
-import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.protocol.core.HeldInstances;
+import io.github.skywalker.paxos.protocol.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.proto.Envelope;
 

@@ -1,8 +1,8 @@
 package io.github.skywalker.testkit.sim.world;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.github.skywalker.paxos.core.Event;
-import io.github.skywalker.paxos.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Event;
+import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;

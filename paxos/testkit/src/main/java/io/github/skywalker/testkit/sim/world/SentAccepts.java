@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
-import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.core.Ready;
+import io.github.skywalker.paxos.protocol.core.Message;
+import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.proto.Envelope;
 import java.util.ArrayList;
 import java.util.List;

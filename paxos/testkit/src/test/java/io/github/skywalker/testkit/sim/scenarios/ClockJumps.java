@@ -8,7 +8,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.time.SteadyClock;
+import io.github.skywalker.paxos.controllers.time.SteadyClock;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Bounds;
 import io.github.skywalker.testkit.sim.world.Host;

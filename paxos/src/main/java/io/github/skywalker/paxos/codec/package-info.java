@@ -1,8 +1,0 @@
-/**
- * Encodes and decodes the messages of groups and the records of their logs. Internal: programs use
- * {@code api} and {@code PaxosNode}.
- */
-@NullMarked
-package io.github.skywalker.paxos.codec;
-
-import org.jspecify.annotations.NullMarked;

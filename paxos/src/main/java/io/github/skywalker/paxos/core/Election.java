@@ -1,4 +1,0 @@
-package io.github.skywalker.paxos.core;
-
-/** The parts of a replica that decide when a mastership begins and ends. */
-record Election(ElectionTimer timer, Lease lease, FastFailover failover, BallotReleases releases) {}

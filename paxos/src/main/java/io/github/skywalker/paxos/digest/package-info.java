@@ -1,8 +1,0 @@
-/**
- * Compares the states of the machines between the nodes of a group. All nodes compute digests of
- * their states after the same instances, and send them to each other.
- */
-@NullMarked
-package io.github.skywalker.paxos.digest;
-
-import org.jspecify.annotations.NullMarked;

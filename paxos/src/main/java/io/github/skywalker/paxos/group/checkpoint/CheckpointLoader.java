@@ -1,0 +1,98 @@
+package io.github.skywalker.paxos.group.checkpoint;
+
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.NoMachine;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the machines of one group load the checkpoints that replace their state, and marks an
+ * executed instance that the next start must not trust.
+ *
+ * <p>Thread: group loop, unless a method says otherwise.
+ */
+public final class CheckpointLoader {
+  private static final Logger log = LoggerFactory.getLogger(CheckpointLoader.class);
+
+  private final GroupContext context;
+  private final GroupCheckpoints kept;
+  private final Applier applier;
+  private final NewMachines newMachines;
+  private final CheckpointPins inUse;
+  private final CheckpointScheduler scheduler;
+  private final FetchProgress progress;
+
+  /** The loads of a start are not reported, because thousands of groups make them at once. */
+  private final long newestAtStart;
+
+  /** Creates the loader of one group, before the group replays its log. */
+  public CheckpointLoader(
+      GroupContext context,
+      GroupCheckpoints kept,
+      Applier applier,
+      NewMachines newMachines,
+      CheckpointPins inUse,
+      CheckpointScheduler scheduler,
+      FetchProgress progress) {
+    this.context = context;
+    this.kept = kept;
+    this.applier = applier;
+    this.newMachines = newMachines;
+    this.inUse = inUse;
+    this.scheduler = scheduler;
+    this.progress = progress;
+    this.newestAtStart = kept.newest();
+  }
+
+  /**
+   * Makes the machines load a checkpoint that has replaced the executed state.
+   *
+   * @param time the time of the group at that instance
+   * @param trusted whether the state of the machines is intact, so that those that already hold the
+   *     instance need not load it
+   */
+  public void load(long instance, long time, boolean trusted) {
+    scheduler.loading(instance);
+    inUse.hold(instance);
+    Runnable ended = instance > newestAtStart ? progress.beginLoad(kept.group()) : () -> {};
+    applier
+        .queue()
+        .restore(
+            instance,
+            time,
+            NoMachine.isIn(context.options())
+                ? new EmptyCheckpoint()
+                : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, context.disk()),
+            trusted);
+    applier
+        .queue()
+        .inOrder(
+            () -> {
+              inUse.release(instance);
+              ended.run();
+            });
+  }
+
+  /** Whether the group verifies or loads a received checkpoint. Thread: any. */
+  public boolean isBusy() {
+    return progress.loading().contains(kept.group());
+  }
+
+  /** Records on disk that another node holds a different value than this node has executed. */
+  public void noteDispute(long instance) {
+    context
+        .checkpointLoop()
+        .execute(
+            () -> {
+              try {
+                kept.markers().noteDispute(instance);
+              } catch (IOException failed) {
+                log.warn(
+                    "Group {}: the disputed instance cannot be recorded.", kept.label(), failed);
+              }
+            });
+  }
+}

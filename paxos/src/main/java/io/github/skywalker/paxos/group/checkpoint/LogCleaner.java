@@ -1,0 +1,159 @@
+package io.github.skywalker.paxos.group.checkpoint;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.Invariant;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the part of one group's log that its durable checkpoints cover (Rule C3). Each checkpoint
+ * that is kept can be needed at a start, so the log keeps all instances above the oldest one. It
+ * also keeps some instances below the newest one, for nodes that lag. If disk space is short, the
+ * log keeps only the instances above the newest checkpoint.
+ *
+ * <p>Thread: any.
+ */
+public final class LogCleaner {
+
+  private static final Logger logger = LoggerFactory.getLogger(LogCleaner.class);
+
+  /** The replica whose log is cleaned. */
+  public interface Listener {
+    /** Returns the instance above which the log stays, even if a checkpoint covers it. */
+    long deletableUpTo();
+
+    /** Called with the last deleted instance. Thread: log loop. */
+    default void cleaned(long upTo) {}
+  }
+
+  private final GroupOptions options;
+  private final GroupCheckpoints checkpoints;
+  private final LogStore log;
+  private final LogWriter writer;
+  private final long lastAtStart;
+  private final Listener replica;
+  private final Consumer<IOException> failed;
+  private boolean paused;
+
+  /** The instance up to which the log writer was asked to clean. */
+  private long asked;
+
+  /**
+   * Creates the cleaner of one group.
+   *
+   * @param failed called if the log cannot be written. Thread: log loop.
+   */
+  public LogCleaner(
+      GroupOptions options,
+      GroupCheckpoints checkpoints,
+      LogStore log,
+      LogWriter writer,
+      Listener replica,
+      Consumer<IOException> failed) {
+    this.options = options;
+    this.checkpoints = checkpoints;
+    this.log = log;
+    this.writer = writer;
+    this.lastAtStart = log.last(options.id());
+    this.replica = replica;
+    this.failed = failed;
+  }
+
+  /** Returns the last instance that the log held when the group was opened. */
+  long lastAtStart() {
+    return lastAtStart;
+  }
+
+  /** Deletes nothing until {@link #resume}. */
+  public synchronized void pause() {
+    paused = true;
+  }
+
+  synchronized boolean isPaused() {
+    return paused;
+  }
+
+  /** Ends a {@link #pause}. */
+  public synchronized void resume() {
+    paused = false;
+    clean();
+  }
+
+  /** Deletes all instances that are no longer needed, unless paused. */
+  synchronized void clean() {
+    List<Long> kept = checkpoints.instances();
+    if (!kept.isEmpty()) {
+      long newest = kept.get(0);
+      long oldest = kept.get(kept.size() - 1);
+      clean(Math.min(newest - options.keptInstances(), oldest));
+    }
+  }
+
+  /** Deletes all instances that the newest checkpoint covers, unless paused. */
+  synchronized void cleanAll() {
+    List<Long> kept = checkpoints.instances();
+    if (!kept.isEmpty()) {
+      clean(kept.get(0));
+    }
+  }
+
+  /** Deletes the instances up to one that the newest checkpoint covers, unless paused. */
+  synchronized void cleanUpTo(long instance) {
+    clean(Math.min(instance, checkpoints.newest()));
+  }
+
+  /** Returns whether more of the log could be deleted after a new checkpoint. */
+  synchronized boolean needsCheckpoint() {
+    List<Long> kept = checkpoints.instances();
+    return !paused && (kept.isEmpty() || log.cleanedUpTo(options.id()) >= kept.get(0));
+  }
+
+  boolean isDiskNearlyFull() {
+    return log.isDiskNearlyFull();
+  }
+
+  /** Returns whether the disk has room for a checkpoint of this size. */
+  boolean hasRoomFor(long bytes) {
+    try {
+      return bytes <= log.spareBytes();
+    } catch (IOException unknown) {
+      logger.warn("Group {}: the free disk space is unknown.", checkpoints.label(), unknown);
+      return false;
+    }
+  }
+
+  private void clean(long covered) {
+    long upTo = Math.min(covered, replica.deletableUpTo()); // Rule C3.
+    if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
+      return;
+    }
+    Invariant.check(
+        upTo <= checkpoints.newest(),
+        "The log is cleaned up to %d, but the newest checkpoint is %d",
+        upTo,
+        checkpoints.newest());
+    asked = upTo;
+    writer.append(
+        List.of(
+            new LogRecord(
+                options.id(), LogRecord.Kind.CLEAN, upTo, LogRecord.EMPTY, LogRecord.EMPTY)),
+        new LogWriter.Completion() {
+          @Override
+          public void synced() {
+            replica.cleaned(upTo);
+          }
+
+          @Override
+          public void failed(IOException why) {
+            failed.accept(why);
+          }
+        });
+  }
+}

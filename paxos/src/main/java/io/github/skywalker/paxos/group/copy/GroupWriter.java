@@ -1,0 +1,172 @@
+package io.github.skywalker.paxos.group.copy;
+
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.protocol.core.Write;
+import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/**
+ * Writes groups into the checkpoints and the log of a data directory. In each group, every instance
+ * is chosen, nothing is promised, and the membership is the founding one. The state record of a
+ * group is written last, so a group that has one is complete.
+ *
+ * <p>Not thread-safe.
+ */
+public final class GroupWriter {
+
+  /** The log that gets the records. */
+  public interface Log {
+    /** Appends records in their order. */
+    void append(List<LogRecord> records) throws IOException;
+
+    /** See {@link io.github.skywalker.storage.LogStore#newestBatch}. */
+    long newestBatch();
+
+    /** Returns the log that appends to a store which no other thread writes. */
+    static Log of(LogStore store) {
+      return new Log() {
+        @Override
+        public void append(List<LogRecord> records) throws IOException {
+          store.append(records);
+        }
+
+        @Override
+        public long newestBatch() {
+          return store.newestBatch();
+        }
+      };
+    }
+  }
+
+  private final Disk disk;
+  private final Path dataDirectory;
+  private final Log log;
+
+  /** The records that are not appended to the log yet, and their size. */
+  private final List<LogRecord> records = new ArrayList<>();
+
+  private long recordBytes;
+
+  public GroupWriter(Disk disk, Path dataDirectory, Log log) {
+    this.disk = disk;
+    this.dataDirectory = dataDirectory;
+    this.log = log;
+  }
+
+  /**
+   * Writes a saved group.
+   *
+   * @param id the id of the new group
+   * @param copied receives the copied bytes of the checkpoint before each file
+   */
+  public void write(SavedGroup group, int id, Membership founding, LongConsumer copied)
+      throws IOException {
+    SavedCheckpoint checkpoint = group.checkpoint();
+    if (checkpoint != null) {
+      copy(checkpoint, id, founding, copied);
+    }
+    writeLog(group, id, founding, group.firstValue() - 1);
+  }
+
+  /**
+   * Writes a group that consists of a checkpoint of instance 1, in which one machine has one file.
+   */
+  public void write(int id, Membership founding, int machine, String file, byte[] content)
+      throws IOException {
+    GroupCheckpoints into = GroupCheckpoints.open(disk, dataDirectory, id);
+    Path directory = into.begin(1, List.of(machine));
+    DurableFiles.write(
+        disk, GroupCheckpoints.machineDirectory(directory, machine).resolve(file), content);
+    into.seal(1, imageOf(1, founding, 0, MachineVersions.NONE));
+    writeLog(SavedGroup.empty(id, founding), id, founding, 1);
+  }
+
+  /** Appends the records that wait. */
+  public void flush() throws IOException {
+    if (!records.isEmpty()) {
+      log.append(List.copyOf(records));
+    }
+    records.clear();
+    recordBytes = 0;
+  }
+
+  /** Copies a checkpoint, and replaces the built-in state in it. */
+  private void copy(SavedCheckpoint from, int id, Membership founding, LongConsumer progress)
+      throws IOException {
+    long instance = from.image().instance();
+    GroupCheckpoints into = GroupCheckpoints.open(disk, dataDirectory, id);
+    Path directory = into.begin(instance, List.of());
+    long copied = 0;
+    for (Item item : from.manifest().files()) {
+      progress.accept(copied);
+      from.place().copy(from.manifest().instance(), item, disk, directory.resolve(item.name()));
+      copied += item.size();
+    }
+    into.seal(instance, imageOf(instance, founding, from.image().time(), from.image().versions()));
+  }
+
+  private static byte[] imageOf(
+      long instance, Membership founding, long time, MachineVersions versions) {
+    return new GroupImage(
+            instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions)
+        .encode();
+  }
+
+  /**
+   * Writes the values after the checkpoint, which has the instance {@code covered}, and the state.
+   */
+  private void writeLog(SavedGroup group, int id, Membership founding, long covered)
+      throws IOException {
+    long upTo = Math.max(covered, group.upTo());
+    LogRecordCodec codec = new LogRecordCodec(id, new BuiltInState(founding));
+    LogRecordCodec.Stamp stamp = new LogRecordCodec.Stamp(Ballot.ZERO, upTo, log.newestBatch());
+    if (covered > 0) {
+      add(codec.of(List.of(new Write.Covered(covered, upTo)), stamp));
+    }
+    ValueConverter converter = group.converter();
+    Skips skips = Skips.NONE;
+    for (long instance = covered + 1; instance <= upTo; instance++) {
+      Value value = converter.convert(instance, group.values().read(instance));
+      for (Entry entry : value.entries()) {
+        Skip skip = Skip.of(entry);
+        skips = skip == null ? skips : skips.with(skip);
+      }
+      add(codec.of(List.of(new Write.Chosen(instance, value, upTo)), stamp));
+    }
+    if (!skips.isEmpty()) {
+      GroupCheckpoints.open(disk, dataDirectory, id).markers().noteSkipped(skips.encode());
+    }
+    add(codec.of(List.of(new Write.Promised(Ballot.ZERO, false, upTo)), stamp));
+  }
+
+  private void add(List<LogRecord> more) throws IOException {
+    for (LogRecord record : more) {
+      records.add(record);
+      recordBytes += record.head().length + record.body().length;
+    }
+    if (recordBytes >= LogWriter.DEFAULT_MAX_BATCH_BYTES) {
+      flush();
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.github.skywalker.paxos.group.feed;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.MachineFeed;
+import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.network.feed.FeedCodec;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Reading;
+import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedPoll;
+import io.github.skywalker.proto.FeedStep;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Serves the calls to the feed of a replica. The futures are completed like library callbacks.
+ * Thread: any.
+ */
+public final class GroupCalls {
+  private final Group group;
+  private final FeedState feed;
+  private final MachineFeed machine;
+
+  private GroupCalls(Group group) {
+    this.group = group;
+    this.feed = group.applier().feed();
+    this.machine = group.applier().machines().feed();
+    if (machine.machineId() == Entry.TOMBSTONE) {
+      throw new IllegalArgumentException(
+          "group "
+              + group.readOnly().label()
+              + " has no feed. Override StateMachine.feedOptions in its machine");
+    }
+  }
+
+  /**
+   * Returns the function for the read of a query. Its result is an encoded {@link FeedAnswer}, so
+   * that it can wait like any other answer.
+   *
+   * @param known the other fields of the answer
+   * @throws IllegalArgumentException if the group has no feed
+   */
+  public static Supplier<Reading<byte[]>> question(Group group, FeedCall call, FeedAnswer known) {
+    GroupCalls calls = new GroupCalls(group);
+    return calls.ifActive(() -> calls.ask(call.getQuery(), known));
+  }
+
+  /**
+   * Serves a call that is no query. The future fails with {@link Status#CONFLICT} if a repetition
+   * is useless.
+   *
+   * @param history is stored with the position of a consumer; 0 for none. Rule O12.
+   */
+  public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call, long history) {
+    return call(group, calls -> calls.serve(call, history));
+  }
+
+  /** Returns the history in which a consumer has got its position; 0 if it is unknown. */
+  public static CompletableFuture<Long> historyOf(Group group, String consumer) {
+    return call(
+        group,
+        calls -> calls.read(ReadConsistency.LINEARIZABLE, () -> calls.feed.historyOf(consumer)));
+  }
+
+  private static <T> CompletableFuture<T> call(
+      Group group, Function<GroupCalls, CompletableFuture<T>> call) {
+    try {
+      return call.apply(new GroupCalls(group));
+    } catch (IllegalArgumentException invalid) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    } catch (NodeException failed) {
+      return CompletableFuture.failedFuture(failed);
+    }
+  }
+
+  private CompletableFuture<FeedAnswer> serve(FeedCall call, long history) {
+    return switch (call.getCallCase()) {
+      case STATUS -> read(ReadConsistency.LINEARIZABLE, () -> FeedCodec.write(feed.status()));
+      case REGISTER -> register(checkName(call.getRegister()), history);
+      case COMMIT -> commit(call.getCommit().toBuilder().setHistory(history).build());
+      case REMOVE ->
+          change(
+              FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
+              FeedAnswer::getDefaultInstance);
+      case TRIM -> trim(call.getTrim());
+      case QUERY, LIST, CONSUMER, CALL_NOT_SET ->
+          throw new IllegalArgumentException("the kind of the call is unknown");
+    };
+  }
+
+  private <T> CompletableFuture<T> read(ReadConsistency consistency, Supplier<T> function) {
+    return group.reads().libraryRead(consistency, ifActive(function)::get);
+  }
+
+  private <T> Supplier<T> ifActive(Supplier<T> function) {
+    return () -> {
+      if (!group.applier().machines().feed().isActive()) {
+        throw notActive(group);
+      }
+      return function.get();
+    };
+  }
+
+  /** Returns the failure of a call to a feed that does not exist yet. */
+  public static NodeException notActive(Group group) {
+    return new NodeException(
+        Status.UNAVAILABLE,
+        "group "
+            + group.readOnly().label()
+            + " has not started, or has not reached FeedOptions.sinceVersion");
+  }
+
+  /** Thread: apply loop, so that the position belongs to the state that is asked. */
+  private Reading<byte[]> ask(FeedCall.Query query, FeedAnswer known) {
+    FeedAnswer.Builder answer = known.toBuilder().setNewest(feed.events().newest());
+    return group
+        .reads()
+        .question(OptionalInt.of(machine.machineId()), query.getQuestion().toByteArray())
+        .get()
+        .then(
+            value ->
+                answer
+                    .setValue(UnsafeByteOperations.unsafeWrap(value.get()))
+                    .build()
+                    .toByteArray());
+  }
+
+  /* Consumers. */
+
+  private static String checkName(String consumer) {
+    return Catalog.checkName("the name of a consumer", consumer);
+  }
+
+  private CompletableFuture<FeedAnswer> register(String name, long history) {
+    return read(
+            ReadConsistency.LINEARIZABLE,
+            () -> feed.consumer(name) != null && (history == 0 || feed.historyOf(name) != 0))
+        .thenCompose(
+            exists -> {
+              ConsumerPosition.Builder first =
+                  ConsumerPosition.newBuilder().setName(name).setHistory(history);
+              return exists
+                  ? CompletableFuture.completedFuture(consumer(name))
+                  : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name));
+            });
+  }
+
+  private CompletableFuture<FeedAnswer> commit(ConsumerPosition next) {
+    String name = checkName(next.getName());
+    FeedPosition position =
+        new FeedPosition(next.getPosition().getNumber(), next.getPosition().getChecksum());
+    if (probe(next.getPosition()) == EventCursor.Stop.HISTORY_CHANGED) {
+      return CompletableFuture.failedFuture(foreign(position));
+    }
+    return change(
+        FeedStep.newBuilder().setCommit(next),
+        () -> {
+          EventPosition stored = feed.consumer(name);
+          if (position.number() > (stored == null ? feed.events().newest() : stored).getNumber()) {
+            throw foreign(position);
+          }
+          return consumer(name);
+        });
+  }
+
+  /** Compares a position with the events that are in memory. */
+  private EventCursor.Stop probe(EventPosition position) {
+    return new EventCursor(FeedPoll.Watch.newBuilder().setAfter(position).build())
+        .read(feed.events(), event -> {});
+  }
+
+  /** A position from another history would delete events that nobody has read. */
+  private CompletableFuture<FeedAnswer> trim(EventPosition upTo) {
+    return read(ReadConsistency.LINEARIZABLE, () -> probe(upTo))
+        .thenCompose(
+            found -> {
+              if (found == EventCursor.Stop.HISTORY_CHANGED || found == EventCursor.Stop.AHEAD) {
+                throw foreign(new FeedPosition(upTo.getNumber(), upTo.getChecksum()));
+              }
+              return change(
+                  FeedStep.newBuilder().setTrim(upTo.getNumber()), FeedAnswer::getDefaultInstance);
+            });
+  }
+
+  private NodeException foreign(FeedPosition position) {
+    return new NodeException(
+        Status.CONFLICT,
+        "the position "
+            + position
+            + " is not in the feed of group "
+            + group.readOnly().label()
+            + ". It is from another group, or from before a restore or a recovery");
+  }
+
+  private FeedAnswer consumer(String name) {
+    EventPosition position = feed.consumer(name);
+    if (position == null) {
+      throw new NodeException(
+          Status.CONFLICT,
+          String.format(
+              "the consumer \"%s\" was just removed, or group %s has %s others. Remove unused ones",
+              name, group.readOnly().label(), GroupFeed.MAX_CONSUMERS));
+    }
+    return FeedAnswer.newBuilder()
+        .addConsumers(ConsumerPosition.newBuilder().setName(name).setPosition(position))
+        .build();
+  }
+
+  private CompletableFuture<FeedAnswer> change(FeedStep.Builder step, Supplier<FeedAnswer> answer) {
+    // Before that version, a member may have a library that does not know the entry.
+    return machine.isActiveIn(group.view().versions())
+        ? propose(group, Entry.TOMBSTONE, List.of(step.build())).thenApply(executed -> answer.get())
+        : CompletableFuture.failedFuture(notActive(group));
+  }
+
+  /** Proposes steps. The future completes when this replica has executed at least one of them. */
+  public static CompletableFuture<Void> propose(Group group, int machine, List<FeedStep> steps) {
+    return propose(group, machine, steps, ProposeOptions.DEFAULT);
+  }
+
+  /** Like the other method, for steps that rely on a mastership. */
+  public static CompletableFuture<Void> propose(
+      Group group, int machine, List<FeedStep> steps, ProposeOptions how) {
+    return group
+        .proposals()
+        .proposeSteps(machine, steps, how)
+        .thenAccept(
+            result -> {
+              if (result.status() != Status.OK) {
+                throw new NodeException(result.status(), result.detail());
+              }
+            });
+  }
+}

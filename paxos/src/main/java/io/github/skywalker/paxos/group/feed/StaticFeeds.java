@@ -1,0 +1,125 @@
+package io.github.skywalker.paxos.group.feed;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.network.requests.Destinations;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.CallbackFuture;
+import io.github.skywalker.util.RunLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the subscribers in a node without a catalog with its own replicas. Thread: the loop of
+ * the heartbeats.
+ */
+public final class StaticFeeds implements Destinations<Integer>, Requester {
+  private final int self;
+  private final RunLoop loop;
+  private final WatchServer server;
+  private final Watches<Integer> watches;
+
+  private StaticFeeds(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    this.self = resources.nodeId();
+    this.loop = resources.loops().ofHeartbeats();
+    this.server =
+        new WatchServer(
+            resources,
+            (watch, from) -> WatchedGroups.Place.ofStatic(groups.apply(watch.getGroup())));
+    this.watches = new Watches<>(loop, resources.clock(), this, 0);
+  }
+
+  /** Returns the feeds of a node. Thread: any. */
+  public static RoutedFeeds of(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    StaticFeeds own = new StaticFeeds(resources, groups);
+    return new RoutedFeeds(
+        own.loop,
+        resources.clock(),
+        calls(resources, groups),
+        own.watches,
+        resources.world().subscribers());
+  }
+
+  /** Returns the calls to the static groups of a node. Thread: any. */
+  public static FeedCalls calls(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    return (key, call) -> {
+      boolean needsCatalog = call.hasList() || !key.name().isEmpty();
+      Group group = needsCatalog ? null : groups.apply(key.id());
+      if (group == null) {
+        return CompletableFuture.failedFuture(
+            new NodeException(
+                Status.INVALID_NODE,
+                needsCatalog
+                    ? "only managed groups have names and types. Use the id of a static group"
+                    : key
+                        + " is not open on node "
+                        + resources.labels().ofNode(resources.nodeId())));
+      }
+      if (call.hasQuery()) {
+        return query(group, call.build());
+      }
+      Executor callbacks = resources.loops().callbacks();
+      return CallbackFuture.following(
+          GroupCalls.serve(group, call.build(), 0)
+              .whenCompleteAsync((answer, failure) -> {}, callbacks),
+          callbacks);
+    };
+  }
+
+  private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {
+    try {
+      ReadConsistency consistency = ReadConsistency.valueOf(call.getQuery().getConsistency());
+      return group
+          .reads()
+          .ask(consistency, GroupCalls.question(group, call, FeedAnswer.getDefaultInstance()))
+          .thenApply(FeedCalls::parse);
+    } catch (IllegalArgumentException invalid) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    }
+  }
+
+  @Override
+  public Integer pick(GroupKey group, @Nullable Integer preferred, @Nullable Integer failed) {
+    return self;
+  }
+
+  @Override
+  public @Nullable Integer find(Member node) {
+    return null;
+  }
+
+  @Override
+  public void send(Integer node, GroupRequest poll) {
+    server.received(this, poll);
+  }
+
+  @Override
+  public String trouble() {
+    return "";
+  }
+
+  @Override
+  public boolean isClient() {
+    return false;
+  }
+
+  @Override
+  public void reply(GroupReply reply) {
+    loop.execute(() -> watches.received(self, reply));
+  }
+}

@@ -1,0 +1,123 @@
+package io.github.skywalker.paxos.node.calls;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.node.NodePeers;
+import io.github.skywalker.paxos.node.peers.OpenCalls;
+import io.github.skywalker.paxos.node.peers.PeerAdmission;
+import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.Inquiries;
+import io.github.skywalker.proto.ControlAnswer;
+import io.github.skywalker.proto.ControlRequest;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.StartRecord;
+import io.github.skywalker.util.Labels;
+import io.github.skywalker.util.RunLoop;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends the requests of an operator to other nodes, and waits for their answers. A request is never
+ * repeated, because the other node would carry it out again. Thread: any.
+ */
+final class ControlChannel {
+
+  /** The time in which another node must answer a request that needs no disk and no proposal. */
+  static final long ANSWER_SECONDS = 3;
+
+  private final PeerAdmission peerAdmission;
+  private final Network network;
+  private final OpenCalls calls;
+  private final RunLoop loop;
+
+  final Labels labels;
+
+  /** Thread: {@link #loop}. */
+  private final Inquiries<ControlAnswer> inquiries;
+
+  /**
+   * Creates a channel.
+   *
+   * @param clock its loop sends the requests, and completes their futures
+   * @param boot the upper half of the ids; see {@link Inquiries}
+   */
+  ControlChannel(NodePeers peers, CallClock clock, int boot) {
+    this.peerAdmission = peers.admission;
+    this.labels = peers.admission.labels();
+    this.network = peers.network;
+    this.calls = peers.calls;
+    this.loop = clock.loop();
+    this.inquiries = new Inquiries<>(loop, clock::nanos, boot);
+  }
+
+  /** Returns the reason why a node cannot be asked; empty if it can. */
+  Optional<NodeException> whyNotAsked(int to) {
+    if (peerAdmission.startOf(to) == null) {
+      String reason = network.failure(to).map(each -> ": " + each).orElse("");
+      return Optional.of(
+          new NodeException(
+              Status.UNAVAILABLE, "node " + labels.ofNode(to) + " is not connected" + reason));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Sends a request. The future fails with {@link NodeException} after the time limit, or earlier
+   * if the other node is lost or restarts, or this one is closed.
+   */
+  CompletableFuture<ControlAnswer> ask(int to, ControlRequest.Builder request, long seconds) {
+    Optional<NodeException> reason = whyNotAsked(to);
+    if (reason.isPresent()) {
+      return CompletableFuture.failedFuture(reason.get());
+    }
+    CompletableFuture<ControlAnswer> answer = calls.begin();
+    long start = startOf(to);
+    loop.execute(
+        () ->
+            inquiries.ask(
+                () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
+                (node, id) ->
+                    network.send(
+                        node,
+                        Network.Lane.PROMPT,
+                        Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
+                Inquiries.Timing.once(
+                    TimeUnit.SECONDS.toNanos(seconds), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)),
+                result -> {
+                  ControlAnswer given = result.answers().get(to);
+                  if (given != null) {
+                    answer.complete(given);
+                  } else {
+                    answer.completeExceptionally(unanswered(to, seconds, result.ending()));
+                  }
+                }));
+    return answer;
+  }
+
+  private NodeException unanswered(int node, long seconds, Inquiries.Ending ending) {
+    return new NodeException(
+        Status.TIMEOUT,
+        ending == Inquiries.Ending.LATE
+            ? "node " + labels.ofNode(node) + " has not answered within " + seconds + " seconds"
+            : "the connection to node " + labels.ofNode(node) + " has ended before its answer");
+  }
+
+  /** Returns the id of the present start of a node; 0 if it is not connected. */
+  private long startOf(int node) {
+    StartRecord start = peerAdmission.startOf(node);
+    return start == null ? 0 : start.getId();
+  }
+
+  /** Receives the answer of another node. */
+  void received(int from, ControlAnswer answer) {
+    loop.execute(() -> inquiries.received(from, answer.getId(), answer));
+  }
+
+  /** Answers the request of another node. */
+  void answer(int to, ControlAnswer.Builder answer) {
+    network.send(to, Network.Lane.PROMPT, Envelope.newBuilder().setControlAnswer(answer).build());
+  }
+}

@@ -1,0 +1,341 @@
+package io.github.skywalker.paxos.protocol.core;
+
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.machine.Caller;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** An input of {@link Replica#step}. */
+public sealed interface Event {
+
+  /**
+   * A message has arrived.
+   *
+   * @param from the sender, as the handshake of the connection has proved
+   */
+  record Received(int from, Message message) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.received(this);
+    }
+  }
+
+  /** The time of {@link Replica#nextDeadline} has come. */
+  record Tick() implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.tick(this);
+    }
+  }
+
+  /** All writes up to this {@link Ready#serial} are synced. */
+  record Synced(long serial) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.synced(this);
+    }
+  }
+
+  /** Proposals of this node's users, in the order of submission. */
+  record Propose(List<Proposal> proposals) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.propose(this);
+    }
+  }
+
+  /**
+   * One proposal of a user.
+   *
+   * @param caller comes back with the answer
+   * @param fence the version of the mastership that the proposal relies on, or 0: Rule E7
+   * @param request the id of the client's request; null if it has none (Rule E8)
+   * @param deadlineNanos when a tombstone takes its place: Rule E4
+   * @param patienceNanos how long after that the user hears that the outcome is unknown
+   * @param condition a tombstone also takes its place when this is false; null for none
+   */
+  record Proposal(
+      Caller caller,
+      int machine,
+      long fence,
+      byte[] payload,
+      @Nullable RequestId request,
+      long deadlineNanos,
+      long patienceNanos,
+      @Nullable BooleanSupplier condition) {
+
+    /** Creates a proposal without a request id and a condition. */
+    public Proposal(
+        Caller caller,
+        int machine,
+        long fence,
+        byte[] payload,
+        long deadlineNanos,
+        long patienceNanos) {
+      this(caller, machine, fence, payload, null, deadlineNanos, patienceNanos, null);
+    }
+  }
+
+  /**
+   * Users of this node ask for a read index.
+   *
+   * @param majority whether a majority must confirm the read; if not, a live lease is enough
+   * @param untilNanos the latest deadline of the reads. A node that does not vote asks for the
+   *     instances up to the read index until then.
+   */
+  record Read(WaitingReads reads, boolean majority, long untilNanos) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.read(this);
+    }
+  }
+
+  /** Reads have timed out, and need no read index any more. */
+  record ReadsGivenUp(List<WaitingReads> reads) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.readsGivenUp(this);
+    }
+  }
+
+  /**
+   * A user of this node asks for a membership change. The value holds the number of the request.
+   */
+  record ChangeMembership(ProposeCallback caller, Value value, boolean force, long deadlineNanos)
+      implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.changeMembership(this);
+    }
+  }
+
+  /**
+   * A user asks this node to hand its mastership over.
+   *
+   * @param successor the node that becomes master; 0 for any suitable one, or {@link #UNREACHABLE}
+   */
+  record Retire(ProposeCallback caller, int successor, long deadlineNanos) implements Event {
+    /** Stands for a successor behind a cut link, which contends by itself. Rule W10. */
+    public static final int UNREACHABLE = -1;
+
+    @Override
+    public void to(Handler handler) {
+      handler.retire(this);
+    }
+  }
+
+  /**
+   * The {@link Grants} have changed in a way that may concern the group: a peer's grant has another
+   * stamp, a grant has run out, or the waiting time after a restart is over. Also sent when the
+   * {@link ElectionLimit} gives the group its turn.
+   */
+  record GrantsChanged() implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.grantsChanged(this);
+    }
+  }
+
+  /**
+   * A heartbeat says that the peer's {@code chosenUpTo} of the group or its participation has
+   * changed.
+   *
+   * @param boot the boot count of the peer
+   */
+  record PeerChosen(
+      int node, int boot, long chosenUpTo, Participation participation, boolean fastFailover)
+      implements Event {
+
+    /** The news of a peer without fast failover. */
+    public PeerChosen(int node, int boot, long chosenUpTo, Participation participation) {
+      this(node, boot, chosenUpTo, participation, false);
+    }
+
+    @Override
+    public void to(Handler handler) {
+      handler.peerChosen(this);
+    }
+  }
+
+  /** A connection to a peer was made. Messages over the former one may be lost. */
+  record Connected(int node) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.connected(this);
+    }
+  }
+
+  /**
+   * Chosen values that this node knew before its start were read from the log. They follow
+   * instances whose values were lost. They are on disk already.
+   *
+   * @param first the instance of the first value
+   */
+  record Recalled(long first, List<Value> values) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.recalled(this);
+    }
+  }
+
+  /**
+   * A peer has deleted the instances that this node has asked for, and offers a checkpoint instead.
+   */
+  record Deleted(int node) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.deleted(this);
+    }
+  }
+
+  /** A peer has deleted a value that this node has asked for, and reports its checksum. Rule V1. */
+  record PeerChecksum(int node, long instance, int checksum) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.peerChecksum(this);
+    }
+  }
+
+  /**
+   * The checkpoint of a peer cannot follow from the values that this node has executed. Rule V1.
+   */
+  record Contradicted(int node) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.contradicted(this);
+    }
+  }
+
+  /**
+   * A checkpoint of another node is on disk and verified. It replaces the executed state if it
+   * covers more instances.
+   *
+   * @param node the peer that has sent it
+   * @param lastChecksum the checksum of the last value that it covers; empty if that is unknown
+   */
+  record Install(int node, GroupImage image, OptionalInt lastChecksum) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.install(this);
+    }
+  }
+
+  /**
+   * The log of this node takes no writes at present, or takes them again. Rule L14.
+   *
+   * @param reason why it takes none, for reports and refusals; null if it does
+   */
+  record LogStalled(@Nullable String reason) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.logStalled(this);
+    }
+  }
+
+  /**
+   * A machine of this node wants to be called at a certain time: Rule T3.
+   *
+   * @param instance the last instance that the machine has applied
+   * @param time in milliseconds since 1970; {@link Long#MAX_VALUE} if no machine wants to be
+   *     called, 0 if one needs the time of a group that has none
+   */
+  record WakeUp(long instance, long time) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.wakeUp(this);
+    }
+  }
+
+  /** The log must show all values that are known to be chosen. Rules Q21, W3. */
+  record WriteHint() implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.writeHint(this);
+    }
+  }
+
+  /** The group must halt on this node. */
+  record Halt(String reason) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.halt(this);
+    }
+  }
+
+  /** The group is removed from this node. Rule D8. */
+  record Drop() implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.drop(this);
+    }
+  }
+
+  /**
+   * The node stops, and the group releases its ballot.
+   *
+   * @param writesHint whether the log gets the present {@code chosenUpTo} as a hint: Rule C13
+   */
+  record Stop(boolean writesHint) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.stop(this);
+    }
+  }
+
+  /** Calls the handler's method for this kind of event. */
+  void to(Handler handler);
+
+  /** One method for each kind of event. */
+  interface Handler {
+    void received(Received event);
+
+    void tick(Tick event);
+
+    void synced(Synced event);
+
+    void propose(Propose event);
+
+    void read(Read event);
+
+    void readsGivenUp(ReadsGivenUp event);
+
+    void changeMembership(ChangeMembership event);
+
+    void retire(Retire event);
+
+    void grantsChanged(GrantsChanged event);
+
+    void peerChosen(PeerChosen event);
+
+    void connected(Connected event);
+
+    void recalled(Recalled event);
+
+    void deleted(Deleted event);
+
+    void peerChecksum(PeerChecksum event);
+
+    void contradicted(Contradicted event);
+
+    void install(Install event);
+
+    void logStalled(LogStalled event);
+
+    void wakeUp(WakeUp event);
+
+    void writeHint(WriteHint event);
+
+    void halt(Halt event);
+
+    void drop(Drop event);
+
+    void stop(Stop event);
+  }
+}

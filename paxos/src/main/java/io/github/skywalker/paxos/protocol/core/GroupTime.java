@@ -1,0 +1,162 @@
+package io.github.skywalker.paxos.protocol.core;
+
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.Timestamp;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
+
+/**
+ * The time of one group. The proposer gives each new batch a time, and the replicated state keeps
+ * the highest one: Rule T1. This class also knows when a machine wants to be called: Rule T3.
+ *
+ * <p>Thread: group loop.
+ */
+final class GroupTime {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** The shortest time between two empty values for a machine that wants to be called again. */
+  static final long MIN_PAUSE_NANOS = 10_000_000;
+
+  /** The longest such pause. Each one is twice as long as the one before. */
+  private static final long MAX_PAUSE_NANOS = 1_000_000_000;
+
+  private final int self;
+  private final WallClocks clocks;
+  private final BuiltInState state;
+
+  /** The era of the executed state; see {@link Timestamp}. */
+  private int era;
+
+  /**
+   * The highest time of this era that this node has executed or given to a value; 0 if there was
+   * none.
+   */
+  private long last;
+
+  /** When {@link #last} was the time of the group; {@link Grants#NEVER} if that is unknown. */
+  private long lastAt = Grants.NEVER;
+
+  /** The instance after which a machine has asked to be called. */
+  private long askedAfter;
+
+  /** When a machine wants to be called, in milliseconds since 1970. */
+  private long wakeUpAt = Long.MAX_VALUE;
+
+  /** The last instance to which this node has given a time. */
+  private long lastInstance;
+
+  private long lastGivenAt = Grants.NEVER;
+
+  private long pauseNanos = MIN_PAUSE_NANOS;
+
+  GroupTime(int self, WallClocks clocks, BuiltInState state) {
+    this.self = self;
+    this.clocks = clocks;
+    this.state = state;
+  }
+
+  /**
+   * A value was executed, or a checkpoint was loaded.
+   *
+   * @param now the time of the step; 0 before the first step
+   */
+  void executed(long now) {
+    long time = Timestamp.millis(state.time());
+    boolean isReset = Timestamp.era(state.time()) != era;
+    if (isReset) {
+      era = Timestamp.era(state.time());
+      clocks.timeWasReset(time); // Rule T1.
+    }
+    if (isReset || time > last) {
+      last = time;
+      lastAt = now == 0 ? Grants.NEVER : now;
+    }
+  }
+
+  /** This node leads in a new ballot. A value of an earlier one may be lost. */
+  void begin() {
+    lastInstance = 0;
+  }
+
+  /** A machine wants to be called at this time, or no machine does any more. */
+  void wakeUp(Event.WakeUp asked) {
+    askedAfter = asked.instance();
+    wakeUpAt = asked.time();
+    boolean isOver = wakeUpAt <= Timestamp.millis(state.time());
+    pauseNanos = isOver ? Math.min(2 * pauseNanos, MAX_PAUSE_NANOS) : MIN_PAUSE_NANOS;
+  }
+
+  /**
+   * Whether new entries have to wait, because the group has no time yet, and less than a majority
+   * of clocks is known. That lasts until the next heartbeats are answered.
+   */
+  boolean isAwaited(Voters voters, long now) {
+    return last == 0 && clocks.isUsed() && present(voters, now) == 0;
+  }
+
+  /**
+   * Returns the time of the group now, in milliseconds since 1970; 0 if it has none. While the
+   * clock of this node does not agree with a majority, the time continues from the last one by the
+   * monotonic clock: Rule T2.
+   */
+  private long present(Voters voters, long now) {
+    if (!clocks.isUsed()) {
+      return 0;
+    }
+    long own = clocks.millis();
+    boolean agrees = clocks.agree(self, voters.nodes(), own, now);
+    if (agrees && own >= last) {
+      return own;
+    }
+    if (last == 0) {
+      return clocks.earliest(self, voters.nodes(), own, now);
+    }
+    lastAt = lastAt == Grants.NEVER ? now : lastAt; // The log was replayed at an unknown time.
+    long passed = Math.max(0, now - lastAt) / NANOS_PER_MILLI;
+    // Rule T2. At half the speed, the clocks catch up with a group that is a little ahead.
+    boolean isNear = agrees && last - own <= WallClocks.MAX_STEP_MILLIS;
+    return last + (isNear ? passed / 2 : passed);
+  }
+
+  /** Returns the {@link Timestamp} for a new value; 0 if it gets none. */
+  long give(long instance, Voters voters, long now) {
+    long time = present(voters, now);
+    if (time == 0) {
+      return 0;
+    }
+    if (time > last || lastAt == Grants.NEVER) {
+      // Only whole milliseconds have passed for the group. The rest counts for the next value.
+      long passed = lastAt == Grants.NEVER ? 0 : (time - last) * NANOS_PER_MILLI;
+      long rest = now - lastAt - passed; // Negative after a step forward of the clocks.
+      lastAt = passed > 0 && rest >= 0 && rest < NANOS_PER_MILLI ? lastAt + passed : now;
+      last = time;
+    }
+    lastInstance = instance;
+    lastGivenAt = now;
+    return Timestamp.of(era, time);
+  }
+
+  /** Whether a value is needed now, because a machine wants to be called. */
+  boolean isWakeUpDue(Voters voters, long now) {
+    long deadline = wakeUpDeadline(voters, now);
+    return deadline != Grants.NEVER && deadline - now <= 0;
+  }
+
+  /**
+   * When a value is needed, because a machine wants to be called. {@link Grants#NEVER} if no
+   * machine does, or a value is on its way that causes the call.
+   */
+  long wakeUpDeadline(Voters voters, long now) {
+    if (wakeUpAt == Long.MAX_VALUE || (lastInstance > askedAfter && last >= wakeUpAt)) {
+      return Grants.NEVER;
+    }
+    long time = present(voters, now);
+    if (time == 0) {
+      return Grants.NEVER; // The group is stepped when more clocks are known.
+    }
+    long millis = Math.min(Math.max(0, wakeUpAt - time), Integer.MAX_VALUE);
+    long due = now + millis * NANOS_PER_MILLI;
+    return lastGivenAt == Grants.NEVER ? due : Math.max(due, lastGivenAt + pauseNanos);
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.skywalker.paxos.protocol.heartbeats;
+
+import io.github.skywalker.machine.Marks;
+import io.github.skywalker.machine.feed.FullTargets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+
+/**
+ * The disk space and the memory for messages that nodes lack: this node, and others as far as their
+ * heartbeats have told it. Leaders take the marks of new batches from here. Rules C15, O9.
+ *
+ * <p>All groups of a node share this object. Thread: any.
+ */
+public final class Shortages {
+  private final IntPredicate isUp;
+  private final BooleanSupplier isUsed;
+  private final FullDisks disks;
+
+  /** Has only the nodes with full targets. */
+  private final Map<Integer, FullTargets> targets = new ConcurrentHashMap<>();
+
+  /** See {@link FullDisks#FullDisks} for the parameters. */
+  public Shortages(IntPredicate isUp, BooleanSupplier isUsed) {
+    this.isUp = isUp;
+    this.isUsed = isUsed;
+    this.disks = new FullDisks(isUp, isUsed);
+  }
+
+  /** Returns the object of a node that marks no values. */
+  public static Shortages unused() {
+    return new Shortages(node -> true, () -> false);
+  }
+
+  public FullDisks disks() {
+    return disks;
+  }
+
+  /** Notes the present full targets of a node. */
+  public void setFullTargets(int node, FullTargets full) {
+    var unused = full.isEmpty() ? targets.remove(node) : targets.put(node, full);
+  }
+
+  public FullTargets fullTargets(int node) {
+    return targets.getOrDefault(node, FullTargets.NONE);
+  }
+
+  /** Returns the marks for a new batch of a group with these members. */
+  public Marks marksFor(int[] members) {
+    FullTargets full = FullTargets.NONE;
+    if (!targets.isEmpty() && isUsed.getAsBoolean()) {
+      for (int member : members) {
+        full = isUp.test(member) ? full.and(fullTargets(member)) : full;
+      }
+    }
+    return new Marks(disks.stopGrowthOf(members), full);
+  }
+}

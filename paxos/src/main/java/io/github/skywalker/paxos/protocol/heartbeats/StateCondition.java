@@ -1,0 +1,28 @@
+package io.github.skywalker.paxos.protocol.heartbeats;
+
+/**
+ * The condition of the state of one replica, whether that replica votes or not. The order is from
+ * the best to the worst source for a new replica. Rule I1.
+ */
+public enum StateCondition {
+  /** The machines run, and no fault is known. */
+  INTACT,
+
+  /** A machine hangs. Version 0.5.0 also reports a wait and a rebuild in this way. */
+  STOPPED,
+
+  /** A machine has thrown at a command. The state and the log may be the only right ones. */
+  WAITING,
+
+  /** The digests of the group differ. Each of its states may be the only right one. */
+  DISPUTED,
+
+  /** The state is proven faulty, or is about to be deleted for lack of room. */
+  FAULTY,
+
+  /** The node is down, or the replica is not open or has ended. */
+  UNKNOWN,
+
+  /** The replica belongs to a witness. */
+  NONE
+}

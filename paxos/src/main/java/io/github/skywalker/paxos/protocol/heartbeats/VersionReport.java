@@ -1,0 +1,21 @@
+package io.github.skywalker.paxos.protocol.heartbeats;
+
+import io.github.skywalker.machine.MachineVersions;
+
+/**
+ * The versions of a group's machines on one node. Heartbeats report them to the peers. Rule U3.
+ *
+ * @param supported the versions of the node's machines
+ * @param reached the versions of the group, as far as the node has executed its log
+ */
+public record VersionReport(MachineVersions supported, MachineVersions reached) {
+
+  /** The report for machines without versions, and of a node of version 0.3.0. */
+  public static final VersionReport NONE =
+      new VersionReport(MachineVersions.NONE, MachineVersions.NONE);
+
+  /** Returns whether no machine has a version. */
+  public boolean isNone() {
+    return supported.isNone() && reached.isNone();
+  }
+}

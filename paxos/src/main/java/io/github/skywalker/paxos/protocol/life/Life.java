@@ -1,0 +1,801 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.RepairCause;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.life.Rebuild.Step;
+import io.github.skywalker.util.Invariant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The life of one replica: an event in, effects out. Rules H1 to H11.
+ *
+ * <pre>
+ * OPENING --> SERVING
+ * SERVING &lt;--&gt; PAUSED        the core ceases to vote, or votes again
+ * SERVING &lt;--&gt; WAITING       a machine throws, or new machines have executed the command
+ * SERVING &lt;--&gt; DISPUTED      a majority has another digest, or an operator names this state
+ * any state --> REBUILDING   damage, a skip, no room, or an operator names another state
+ * REBUILDING --> SERVING     the machines have loaded an intact state
+ * any state --> ENDED        the core halts
+ * </pre>
+ *
+ * <p>Not thread-safe.
+ */
+public final class Life {
+
+  /** No attempt begins for this time after the survey for a skip. */
+  private static final long SKIP_PAUSE_NANOS = 30_000_000_000L;
+
+  private final Setup setup;
+  private final Output out = new Output();
+  private final Backoff backoff = new Backoff();
+  private final Polls polls;
+
+  /** Null until another replica waits. */
+  private @Nullable WaiterWatch waiters;
+
+  private Skips skips;
+  private DisputeState dispute;
+  private LifeView view;
+
+  /* The core. */
+  private boolean hasStarted;
+  private long replayUpTo;
+  private Participation participation = Participation.VOTES;
+  private @Nullable String whyNotVoting;
+  private @Nullable String endReason;
+
+  /* The machines. They serve if there is neither a wait nor a rebuild. During a wait, the rebuild
+   * makes the attempts with the own state. */
+  private @Nullable CommandWait wait;
+  private @Nullable Rebuild rebuild;
+  private @Nullable MachineFailure failure;
+  private long failedAt;
+  private int loads;
+  private boolean hasTold;
+  private @Nullable String warning;
+
+  /** Whether the program has machines that may pass the failed command after a restart. */
+  private boolean mayPassAfterRestart;
+
+  /** Why the last attempt has failed; null if none has. */
+  private @Nullable String setback;
+
+  /** The offer for which the state is deleted if the present survey allows it; null for none. */
+  private LifeEvent.@Nullable RoomLacked claim;
+
+  /**
+   * Creates the life of a replica that is being opened.
+   *
+   * @param skips the skipped commands that the replica has stored
+   */
+  public Life(Setup setup, Skips skips, DisputeState dispute) {
+    this.dispute = dispute;
+    this.setup = setup;
+    this.polls = new Polls(setup, out);
+
+    this.skips = skips;
+    this.view = snapshot();
+  }
+
+  /** Returns the state after the last step. */
+  public LifeView view() {
+    return view;
+  }
+
+  public Setup setup() {
+    return setup;
+  }
+
+  /**
+   * Returns a number that changes whenever the state changes other than by a command: at a start,
+   * with new machines, and with a checkpoint. Rule H9.
+   */
+  public long generation() {
+    return ((long) setup.boot() << Integer.SIZE) + loads;
+  }
+
+  /** Returns whether an effect with this ticket is the present step of a rebuild. */
+  public boolean awaits(long ticket) {
+    return endReason == null && rebuild != null && rebuild.awaits(ticket);
+  }
+
+  /** Handles an event, and returns the effects. A broken rule ends the replica. */
+  public List<LifeEffect> step(LifeEvent event, Situation now) {
+    if (endReason != null) {
+      return List.of();
+    }
+    try {
+      event.to(new Transition(now));
+      check();
+    } catch (Invariant.Breach breach) {
+      var unused = out.take();
+      end("a rule of the life of a replica is broken: " + breach.getMessage());
+    }
+    LifeView next = snapshot();
+    if (!next.equals(view)) {
+      view = next;
+      out.add(new LifeEffect.Changed());
+    }
+    return out.take();
+  }
+
+  private void check() {
+    Invariant.check(
+        wait == null || rebuild == null || rebuild.keepsFiles(),
+        "A waiting replica replaces its state");
+    Invariant.check(
+        failure == null || wait != null || rebuild != null, "A machine that has thrown serves");
+    Invariant.check(
+        rebuild == null || hasStarted == (rebuild.step() != Step.DEFERRED) || endReason != null,
+        "A rebuild and the start of the replica disagree");
+    Invariant.check(claim == null || polls.areRunning(), "A claim has no survey");
+    Invariant.check(!isAt(Step.COMPLETE), "A complete rebuild goes on");
+    Invariant.check(
+        !hasStarted
+            || endReason != null
+            || polls.areRunning()
+            || (wait == null && !isAt(Step.FETCHING)),
+        "A replica needs other replicas, and asks none");
+  }
+
+  private LifeView snapshot() {
+    String stopReason = stopReason();
+    State state = state();
+    boolean needsMachines = state != State.ENDED && isAt(Step.AWAITING_MACHINES);
+    return new LifeView(
+        state,
+        hasStarted,
+        endReason != null ? endReason : stopReason != null ? stopReason : whyNotVoting,
+        stopReason,
+        failure,
+        failedAt,
+        state == State.WAITING && wait != null && wait.failsOnMajority(),
+        needsMachines,
+        state == State.ENDED
+            || (wait != null && mayPassAfterRestart)
+            || (needsMachines && setup.origin() != Setup.Origin.TYPE),
+        state == State.REBUILDING && rebuild != null ? rebuild.wanted() : 0,
+        claim != null,
+        hasTold,
+        warning != null ? warning : dispute.waiters().describe(setup.labels()),
+        rebuild != null && rebuild.keepsFiles(),
+        state == State.REBUILDING && rebuild != null && rebuild.isRevocable(),
+        replayUpTo,
+        dispute);
+  }
+
+  private @Nullable String stopReason() {
+    String last =
+        setback == null ? "" : ". The last attempt has failed, and is repeated: " + setback;
+    if (wait != null) {
+      return wait.reason() + last;
+    } else if (rebuild != null) {
+      return rebuild.describe() + last;
+    }
+    return dispute.isOutvoted() ? dispute.describe(setup.labels()) : null;
+  }
+
+  /** Rule H1. */
+  private State state() {
+    if (endReason != null) {
+      return State.ENDED;
+    } else if (wait != null) {
+      return State.WAITING;
+    } else if (rebuild != null) {
+      return State.REBUILDING;
+    } else if (dispute.isOutvoted()) {
+      return State.DISPUTED;
+    } else if (participation != Participation.VOTES) {
+      return State.PAUSED;
+    }
+    return hasStarted ? State.SERVING : State.OPENING;
+  }
+
+  private boolean isAt(Step step) {
+    return rebuild != null && rebuild.step() == step;
+  }
+
+  private void end(String reason) {
+    endReason = reason;
+    out.add(new LifeEffect.End(reason));
+  }
+
+  private void tell(String reason) {
+    if (!hasTold) {
+      hasTold = true;
+      out.add(new LifeEffect.TellListeners(reason));
+    }
+  }
+
+  /** The handling of one event. */
+  private final class Transition implements LifeEvent.Handler {
+
+    private final Situation now;
+
+    Transition(Situation now) {
+      this.now = now;
+    }
+
+    /* The core. */
+
+    @Override
+    public void started() {
+      hasStarted = true;
+      replayUpTo = now.chosenUpTo();
+      if (dispute.isOpen()) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe(setup.labels()))));
+      }
+      boolean isOnlySource =
+          dispute.decision().keepers().equals(List.of(setup.node()))
+              || !now.hasSourceFor(setup.node());
+      if (!isEmpty() && !isOnlySource && beginsBeforeDecision()) {
+        setDispute(dispute.overruled(setup.node()));
+      }
+      if (dispute.isOverruled()) {
+        overrule();
+      }
+      proceed();
+      var unused = watchWaiters();
+    }
+
+    @Override
+    public void votingChanged(LifeEvent.VotingChanged event) {
+      participation = event.participation();
+      whyNotVoting = event.reason();
+      if (participation == Participation.ENDED) {
+        endReason = String.valueOf(event.reason());
+      }
+    }
+
+    /* Faults. */
+
+    @Override
+    public void machineFailed(MachineFailure thrown, boolean provesDamage) {
+      if (isAt(Step.LOADING) && wait != null && thrown.instance() <= wait.failure().instance()) {
+        failedAgain(thrown, provesDamage, thrown.instance() == wait.failure().instance());
+        return;
+      }
+      if (isAt(Step.LOADING)) {
+        complete(); // The answer of the load is still on its way.
+      }
+      if (rebuild != null) {
+        rebuild.spoil(); // It had begun the call before the stop.
+        proceed();
+        return;
+      }
+      failure = thrown;
+      failedAt = now.nanos();
+      wait = new CommandWait(thrown, provesDamage, now, setup.labels());
+      setWaiters(dispute.waiters().without(each -> each.instance() == thrown.instance()));
+      if (!now.hasFormat()) { // Rule K1.
+        end(wait.reason());
+        return;
+      }
+      keepLog();
+      if (setup.origin() == Setup.Origin.TYPE) { // Rule K2.
+        rebuild = Rebuild.ofOwnState(setup, out, thrown);
+        rebuild.pause(backoff.next());
+      }
+      proceed();
+    }
+
+    private void failedAgain(MachineFailure thrown, boolean provesDamage, boolean isSameInstance) {
+      Rebuild attempts = Objects.requireNonNull(rebuild);
+      attempts.spoil();
+      if (isSameInstance) {
+        failure = thrown;
+        Objects.requireNonNull(wait).failedAgain(thrown, provesDamage);
+        setback = null;
+        attempts.pause(backoff.next());
+        proceed();
+      } else {
+        retry(thrown.describe(setup.labels()));
+      }
+    }
+
+    @Override
+    public void skipPlanned() {
+      if (wait != null && rebuild != null) {
+        out.add(new LifeEffect.StopMachines());
+        rebuild.spoil();
+        rebuild.pause(SKIP_PAUSE_NANOS);
+        proceed();
+      }
+    }
+
+    @Override
+    public void applyFailed(String reason) {
+      if (isAt(Step.LOADING) && setup.origin() == Setup.Origin.TYPE) {
+        Objects.requireNonNull(rebuild).spoil();
+        retry(reason);
+      } else {
+        end(reason);
+      }
+    }
+
+    @Override
+    public void stateUnavailable(MachineFailure cause) {
+      if (setup.origin() == Setup.Origin.TYPE && !isAt(Step.LOADING)) {
+        machineFailed(cause, false);
+      } else {
+        applyFailed(cause.describe(setup.labels()));
+      }
+    }
+
+    @Override
+    public void faultFound(LifeEvent.FaultFound event) {
+      StateFault fault = event.fault();
+      if (rebuild != null && rebuild.isMarked()) {
+        return;
+      }
+      String obstacle = setup.whyNoFetch(now);
+      if (obstacle == null || !hasStarted) { // The opening reports only faults that it can repair.
+        warning = null;
+        repair(fault);
+        proceed();
+      } else {
+        warning = fault.detail() + ". " + obstacle;
+        out.add(new LifeEffect.Warn(warning));
+      }
+    }
+
+    /** Rule K4. */
+    @Override
+    public void skipLearned(LifeEvent.SkipLearned event) {
+      Skip skip = event.skip();
+      if (skips.all().contains(skip)) {
+        return;
+      }
+      skips = skips.with(skip);
+      // A machine with its own state is ahead of a log that has failed or stalled before a crash.
+      boolean isPassed = skip.instance() <= event.addedUpTo() || skip.spans(event.storedUpTo());
+      if (isPassed) { // The machines stop first, because they may not have reached the command yet.
+        String detail =
+            "command " + skip.command() + " of instance " + skip.instance() + " is skipped";
+        repair(StateFault.ofMachines(RepairCause.SKIPPED_COMMAND, detail)).spoilFiles();
+        failure = null;
+      }
+      out.add(new LifeEffect.UseSkips(skips));
+      setDispute(dispute.without(skips));
+      if (!isPassed || !hasStarted) {
+        out.add(
+            rebuild == null
+                ? new LifeEffect.Store(Output.NO_TICKET, false, "", false, skips)
+                : rebuild.store(Output.NO_TICKET, skips));
+      }
+      if (isPassed) {
+        proceed();
+      }
+    }
+
+    @Override
+    public void logBegun() {
+      requireNamedState();
+    }
+
+    @Override
+    public void installed(long instance) {
+      loads++;
+      if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) { // Rule K5.
+        repair(StateFault.ofSkippedCheckpoint(instance));
+        proceed();
+      } else if (wait != null && setup.origin() == Setup.Origin.LIBRARY) {
+        end(wait.reason());
+      } else {
+        stateReceived(instance);
+      }
+      requireNamedState();
+    }
+
+    @Override
+    public void roomLacked(LifeEvent.RoomLacked event) {
+      boolean canDelete = setup.canDiscard() || setup.origin() == Setup.Origin.TYPE;
+      if (hasStarted
+          && canDelete
+          && now.hasFormat()
+          && claim == null
+          && wait == null
+          && !dispute.isOpen()
+          && (rebuild == null || isAt(Step.FETCHING))) {
+        polls.begin();
+        claim = event; // The answers of this replica show it before its own survey begins.
+      }
+    }
+
+    @Override
+    public void spaceNeeded() {
+      if (rebuild != null) {
+        rebuild.refresh(skips, now);
+      } else if (hasStarted && now.hasFormat() && !polls.areRunning()) {
+        polls.begin();
+      }
+    }
+
+    /* Disputes. */
+
+    @Override
+    public void compared(LifeEvent.Compared event) {
+      if (now.hasFormat()) {
+        follow(dispute.compared(event.evidence(), setup.node(), skips));
+      } else {
+        warning =
+            "the states of the replicas differ, and the nodes cannot settle that in their present"
+                + " format. The log has the details";
+      }
+    }
+
+    @Override
+    public void replayed(Evidence.Digest digest) {
+      follow(dispute.replayed(digest, skips));
+    }
+
+    @Override
+    public void disputeLearned(LifeEvent.DisputeLearned event) {
+      boolean isEmpty = isEmpty();
+      follow(
+          dispute.merged(
+              event.decision(), event.evidence(), setup.node(), generation(), isEmpty, skips));
+    }
+
+    private boolean isEmpty() {
+      return now.chosenUpTo() == 0 && now.heldUpTo() == 0;
+    }
+
+    /**
+     * Returns whether machines that begin now would reach the last decision by executing the log,
+     * which may yield another state than the named one. Rule H10.
+     */
+    private boolean beginsBeforeDecision() {
+      return setup.hasCheckpoints()
+          && dispute.standing() == DisputeState.Standing.IN_USE
+          && now.newestCheckpoint() < dispute.decision().instance()
+          && (rebuild == null || !rebuild.isMarked());
+    }
+
+    /** Fetches the named state if the machines of a running replica begin too early. */
+    private void requireNamedState() {
+      if (hasStarted && endReason == null && beginsBeforeDecision()) {
+        setDispute(dispute.overruled(setup.node()));
+        overrule();
+        proceed();
+      }
+    }
+
+    /** Rules H8 to H10. */
+    private void follow(DisputeState next) {
+      DisputeState before = dispute;
+      if (before.isOverruled() && !next.isOverruled() && rebuild != null && rebuild.isRevocable()) {
+        rebuild.revoke();
+        proceed(); // The mark goes first, because a restart would otherwise fetch any state.
+      }
+      setDispute(next);
+      if (!hasStarted) {
+        return;
+      }
+      boolean isDecided = next.decision().supersedes(before.decision());
+      if (isDecided && next.isOverruled()) {
+        overrule();
+        proceed();
+      } else if (next.isOpen() && (!before.isOpen() || next.standing() != before.standing())) {
+        out.add(new LifeEffect.Warn(Objects.requireNonNull(next.describe(setup.labels()))));
+        stepBegan();
+      } else if (isDecided && !next.isOpen() && hasRunningState()) {
+        out.add(new LifeEffect.Preserve(Output.NO_TICKET)); // A replay may yield another state.
+      }
+    }
+
+    private boolean hasRunningState() {
+      return wait == null
+          && rebuild == null
+          && now.hasFormat()
+          && setup.hasCheckpoints()
+          && now.chosenUpTo() > 0;
+    }
+
+    private void setDispute(DisputeState next) {
+      if (!next.equals(dispute)) {
+        dispute = next;
+        out.add(new LifeEffect.StoreDispute());
+      }
+    }
+
+    /** Rule K7. */
+    @Override
+    public void waitHeard(LifeEvent.WaitHeard event) {
+      boolean isShared = wait != null && wait.failure().instance() == event.instance();
+      if (isShared || event.round() < dispute.decision().round()) {
+        return;
+      }
+      setWaiters(dispute.waiters().with(event.node(), event.instance()).without(skips));
+      if (hasStarted && watchWaiters()) {
+        keepLog();
+      }
+    }
+
+    @Override
+    public void replicaGone(int node) {
+      setWaiters(dispute.waiters().without(each -> each.node() == node));
+    }
+
+    /** Begins the surveys of the waiting replicas if they are needed. Returns whether it has. */
+    private boolean watchWaiters() {
+      if (waiters == null && !dispute.waiters().isEmpty()) {
+        waiters = new WaiterWatch(setup, out);
+      }
+      return waiters != null && waiters.begin(dispute.waiters());
+    }
+
+    private void setWaiters(Waiters next) {
+      setDispute(dispute.with(next));
+    }
+
+    private void keepLog() {
+      if (hasStarted && participation == Participation.VOTES) {
+        out.add(new LifeEffect.KeepLog());
+      }
+    }
+
+    private void overrule() {
+      StateFault fault = StateFault.ofDecision(dispute.decision(), wait != null, setup.labels());
+      if (!setup.hasDisk()) {
+        end(fault.detail() + ", and a node without a data directory cannot fetch it");
+        return;
+      }
+      Rebuild begun = rebuild != null && rebuild.isMarked() ? rebuild : repair(fault);
+      begun.overrule(dispute.decision().instance());
+      failure = null;
+      if (!setup.hasCheckpoints()) { // No state can be copied, so new machines execute the log.
+        begun.spoilFiles();
+      }
+    }
+
+    /* The rebuild. */
+
+    /** Begins a rebuild, or adds a fault to the present one. */
+    private Rebuild repair(StateFault fault) {
+      Rebuild present = wait == null ? rebuild : null;
+      boolean isNews = present == null || present.fault().cause() != fault.cause();
+      if (present == null) {
+        present = new Rebuild(setup, out, fault);
+        rebuild = present;
+        backoff.reset();
+        setback = null;
+        if (fault.isOfDecision() && hasStarted && wait == null && setup.hasCheckpoints()) {
+          present.preserveFirst();
+        }
+      }
+      present.add(fault);
+      if (wait != null) {
+        present.spoil();
+        wait = null;
+      }
+      if (isNews) {
+        out.add(new LifeEffect.Report(fault));
+      }
+      return present;
+    }
+
+    /** Begins the next step of a rebuild, and the surveys that the state needs. */
+    private void proceed() {
+      if (!hasStarted || endReason != null) {
+        return;
+      }
+      if (rebuild != null) {
+        rebuild.advance(skips, now);
+      }
+      stepBegan();
+    }
+
+    private void stepBegan() {
+      claim = null;
+      polls.end();
+      if (wait != null
+          || isAt(Step.FETCHING)
+          || isAt(Step.AWAITING_MACHINES)
+          || isAt(Step.PAUSING)
+          || dispute.isOpen()) {
+        polls.begin();
+      }
+      if (isAt(Step.AWAITING_MACHINES) && setup.origin() != Setup.Origin.TYPE) {
+        tell(Objects.requireNonNull(rebuild).describe());
+      }
+    }
+
+    @Override
+    public void stateComplete(int node) {
+      if (rebuild != null && view.acceptsStateOf(node)) {
+        rebuild.admit();
+      }
+    }
+
+    @Override
+    public void stateReceived(long instance) {
+      if (rebuild != null) {
+        Step before = rebuild.step();
+        rebuild.received(instance, skips, now);
+        if (rebuild.step() != before) {
+          stepBegan();
+        }
+      }
+    }
+
+    @Override
+    public void machinesCreated(LifeEvent.MachinesCreated event) {
+      if (rebuild != null) {
+        rebuild.machinesCreated(event.hasKeptFiles());
+        if (isAt(Step.AWAITING_MACHINES)) {
+          proceed();
+        }
+      }
+    }
+
+    @Override
+    public void creationFailed(String reason) {
+      if (rebuild != null) {
+        retry("new machines cannot be created: " + reason);
+      }
+    }
+
+    @Override
+    public void stepDone(long ticket) {
+      if (rebuild == null || !rebuild.awaits(ticket)) {
+        return;
+      }
+      boolean hasReplaced = isAt(setup.hasCheckpoints() ? Step.ADOPTING : Step.STORING);
+      rebuild.done(skips, now);
+      if (hasReplaced) {
+        failure = null;
+        setDispute(dispute.replaced());
+      }
+      if (rebuild.step() == Step.LOADING) {
+        loads++;
+      }
+      if (rebuild.step() == Step.LOADING && wait == null) {
+        failure = null;
+        hasTold = false; // The machines may have brought new listeners.
+      }
+      if (rebuild.step() == Step.COMPLETE) {
+        complete();
+      }
+      stepBegan();
+    }
+
+    private void complete() {
+      out.add(
+          new LifeEffect.Repaired(Objects.requireNonNull(rebuild).fault().cause(), wait != null));
+      rebuild = null;
+      wait = null;
+      failure = null;
+      setback = null;
+      hasTold = false;
+      backoff.reset();
+    }
+
+    @Override
+    public void stepFailed(LifeEvent.StepFailed event) {
+      if (event.ticket() == Output.NO_TICKET) {
+        end("its skipped commands cannot be stored: " + event.reason());
+      } else if (rebuild != null && rebuild.awaits(event.ticket())) {
+        retry(event.reason());
+      }
+    }
+
+    @Override
+    public void stateUnusable(LifeEvent.StateUnusable event) {
+      if (rebuild == null || !rebuild.awaits(event.ticket())) {
+        return;
+      }
+      if (repair(event.fault()).hasAdopted() && event.fault().isDefect()) {
+        retry(event.fault().detail());
+      } else {
+        proceed();
+      }
+    }
+
+    /** Rule H7. */
+    private void retry(String reason) {
+      setback = reason;
+      Objects.requireNonNull(rebuild).pause(backoff.next());
+      out.add(
+          new LifeEffect.Warn("its machines cannot start, and it tries again later: " + reason));
+      proceed();
+    }
+
+    /* Surveys. */
+
+    @Override
+    public void tick(long ticket) {
+      polls.tick(ticket);
+      if (waiters != null) {
+        waiters.tick(ticket);
+      }
+      if (isAt(Step.PAUSING)) {
+        stepDone(ticket);
+      }
+    }
+
+    @Override
+    public void surveyed(LifeEvent.Surveyed event) {
+      if (waiters != null && waiters.awaits(event.ticket())) {
+        setWaiters(waiters.surveyed(dispute.waiters(), event.survey(), now));
+      } else if (polls.awaits(event.ticket())) {
+        followOwnState(event.survey());
+      }
+    }
+
+    private void followOwnState(Survey survey) {
+      if (claim != null && deletesFirst(claim, survey)) {
+        return;
+      }
+      if (wait != null) {
+        wait.surveyed(survey, setup.node(), now);
+        if (!keepsWaiting(wait, survey)) {
+          return;
+        }
+      } else if (rebuild != null) {
+        setDispute(dispute.withSuccessors(survey, now));
+        rebuild.ask(survey, dispute, now);
+        polls.handOver(survey, now);
+      } else if (dispute.isOutvoted()) {
+        polls.handOver(survey, now);
+      } else if (!dispute.isOpen()) {
+        polls.askForSmallerState(survey, now);
+        polls.end();
+        return;
+      }
+      polls.repeatLater(now);
+    }
+
+    /** Rule K2. The replica that has executed the command may be the faulty one. */
+    private boolean keepsWaiting(CommandWait present, Survey survey) {
+      boolean isExecuted = present.isExecutedElsewhere(now);
+      if (isExecuted && setup.origin() == Setup.Origin.LIBRARY) {
+        end(present.describeDifference());
+        return false;
+      }
+      if (isExecuted && present.provesDamage()) {
+        repair(StateFault.ofMachines(RepairCause.DAMAGED_FILE, present.describeDifference()));
+        proceed();
+        return false;
+      }
+      if (isExecuted) {
+        // After a failure in the replay, further restarts would only take a vote from the group.
+        mayPassAfterRestart = rebuild == null && present.failure().instance() > replayUpTo;
+        polls.handOver(survey, now);
+      }
+      if (isExecuted || present.isConfirmed()) {
+        tell(present.reason());
+      }
+      return true;
+    }
+
+    /** Rule H5. */
+    private boolean deletesFirst(LifeEvent.RoomLacked offer, Survey survey) {
+      claim = null;
+      List<Integer> others =
+          offer.fullMembers().stream().filter(node -> node != setup.node()).toList();
+      Copy own = new Copy(setup.node(), true, Copy.conditionOf(view));
+      if (others.isEmpty() || !survey.allKeep(own, now.heldUpTo(), others)) {
+        return false;
+      }
+      repair(
+              StateFault.ofCheckpoints(
+                  RepairCause.NO_ROOM,
+                  "the disk has no room for a checkpoint of "
+                      + offer.bytes()
+                      + " bytes beside the present state, which the nodes "
+                      + setup.labels().ofNodes(others)
+                      + " hold too"))
+          .deleteFirst();
+      proceed();
+      return true;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.machine.MachineFailure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable snapshot of a {@link Life}.
+ *
+ * @param hasStarted whether the replica was started; it can wait or rebuild before that
+ * @param reason why the replica is not serving; null while it is opening or serving
+ * @param stopReason why the machines serve no request; null while they do. It outlasts the end.
+ * @param failure the call of a machine that has failed, until the replica has another state
+ * @param failedAt the time of that failure
+ * @param failsOnMajority whether a majority of the members waits at the same instance
+ * @param needsMachines whether a rebuild waits for new machines
+ * @param needsRestart whether only a restart of the node lets the replica serve again
+ * @param wantedInstance the least instance of a checkpoint that the replica would take in place of
+ *     its state; 0 if it wants none
+ * @param mayDelete whether the replica is about to delete its state. Rule H5.
+ * @param hasTold whether the listeners know that the replica serves nothing
+ * @param warning describes a fault that needs an operator, and with which the replica continues
+ * @param keepsFiles whether new machines must get the files of the former ones
+ * @param isRevocable whether an overruled state still exists, so that an operator can name it
+ * @param replayUpTo the last chosen instance that the log held at the start
+ */
+public record LifeView(
+    State state,
+    boolean hasStarted,
+    @Nullable String reason,
+    @Nullable String stopReason,
+    @Nullable MachineFailure failure,
+    long failedAt,
+    boolean failsOnMajority,
+    boolean needsMachines,
+    boolean needsRestart,
+    long wantedInstance,
+    boolean mayDelete,
+    boolean hasTold,
+    @Nullable String warning,
+    boolean keepsFiles,
+    boolean isRevocable,
+    long replayUpTo,
+    DisputeState dispute) {
+
+  /** Returns whether the replica refuses all requests. Its released phase is then HALTED. */
+  public boolean isStopped() {
+    return state == State.WAITING
+        || state == State.REBUILDING
+        || state == State.ENDED
+        || isOutvoted();
+  }
+
+  /** Returns whether the replica takes requests. An opening one lets them wait. */
+  public boolean isActive() {
+    return state == State.SERVING || state == State.OPENING;
+  }
+
+  /** Returns whether this state may be the only right one, because digests have differed. */
+  public boolean isInDispute() {
+    return dispute.isOpen();
+  }
+
+  /** Returns whether the log may lead to the only right state. Rules H8, H9, K7. */
+  public boolean keepsLog() {
+    return dispute.isOpen() || dispute.isOverruled() || !dispute.waiters().isEmpty();
+  }
+
+  /** Returns whether the machines run, and serve nothing because a majority has another digest. */
+  public boolean isOutvoted() {
+    return state == State.DISPUTED;
+  }
+
+  /** Returns whether other replicas may get the checkpoints of this one. Rule H8. */
+  public boolean offersState() {
+    return !dispute.isOpen() && !dispute.isOverruled();
+  }
+
+  /** Returns whether a checkpoint of a node may replace the state. Rules H4, H8, K2. */
+  public boolean acceptsStateOf(int node) {
+    // An overruled replica first keeps its own last checkpoint for an inspection.
+    return !isWaiting()
+        && dispute.acceptsStateOf(node)
+        && (!dispute.isOverruled() || wantedInstance > 0);
+  }
+
+  public boolean isWaiting() {
+    return state == State.WAITING;
+  }
+
+  public boolean isRebuilding() {
+    return state == State.REBUILDING;
+  }
+
+  public boolean hasEnded() {
+    return state == State.ENDED;
+  }
+}

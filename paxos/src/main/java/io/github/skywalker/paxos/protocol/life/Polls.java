@@ -1,0 +1,80 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import java.util.List;
+import java.util.Objects;
+
+/** Repeats the surveys of a replica with growing pauses, and makes requests from their answers. */
+final class Polls {
+
+  private static final long MAX_PAUSE_NANOS = 2_000_000_000L;
+
+  private final Setup setup;
+  private final Output out;
+  private long ticket = Output.NO_TICKET;
+  private long pauseNanos;
+
+  Polls(Setup setup, Output out) {
+    this.setup = setup;
+    this.out = out;
+  }
+
+  /** Begins a survey. Answers to earlier ones no longer count. */
+  void begin() {
+    ticket = out.newTicket();
+    pauseNanos = setup.retryNanos();
+    out.add(new LifeEffect.AskReplicas(ticket));
+  }
+
+  void end() {
+    ticket = Output.NO_TICKET;
+  }
+
+  boolean areRunning() {
+    return ticket != Output.NO_TICKET;
+  }
+
+  boolean awaits(long answered) {
+    return answered == ticket;
+  }
+
+  void repeatLater(Situation now) {
+    out.add(new LifeEffect.SetTimer(ticket, now.nanos() + pauseNanos));
+    pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+  }
+
+  void tick(long due) {
+    if (awaits(due)) {
+      out.add(new LifeEffect.AskReplicas(ticket));
+    }
+  }
+
+  /** Returns the other full members whose machines run. */
+  static List<Integer> runningMembers(Survey survey, Situation now) {
+    return survey.nodes(answer -> answer.machines() == Survey.Machines.RUNNING).stream()
+        .filter(now.fullMembers()::contains)
+        .toList();
+  }
+
+  /** A master that executes nothing would hold up proposals and wake-ups. Rule H6. */
+  void handOver(Survey survey, Situation now) {
+    List<Integer> running = runningMembers(survey, now);
+    if (now.leads() && !running.isEmpty()) {
+      out.add(new LifeEffect.HandOver(running.get(0)));
+    }
+  }
+
+  /**
+   * The disk has no space to execute the log up to a deletion, but a checkpoint from after that
+   * deletion may fit. The member offers its newest one, and takes a later one for the next time.
+   */
+  void askForSmallerState(Survey survey, Situation now) {
+    List<Integer> ahead = survey.nodes(answer -> answer.holds(now.chosenUpTo() + 1));
+    if (!ahead.isEmpty()) {
+      int node = ahead.get((int) (ticket % ahead.size()));
+      out.add(new LifeEffect.AskForState(node, now.chosenUpTo() + 1));
+      out.add(
+          new LifeEffect.AskForState(
+              node, Objects.requireNonNull(survey.answers().get(node)).appliedUpTo()));
+    }
+  }
+}

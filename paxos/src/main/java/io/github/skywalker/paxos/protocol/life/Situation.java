@@ -1,0 +1,34 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import java.util.List;
+
+/**
+ * The facts about a replica at the time of an event.
+ *
+ * @param nanos the time by the monotonic clock
+ * @param hasFormat whether all nodes answer surveys and requests for a state, as from format 4 on
+ * @param fullMembers the members that are no witnesses, with this node if it is one of them
+ * @param neededFullMembers the other full members that a majority needs beside the running
+ *     witnesses; 0 if this node is no member
+ * @param chosenUpTo the last instance that this node knows to be chosen
+ * @param heldUpTo the last instance in the machines or the checkpoints, or deleted from the log
+ * @param newestCheckpoint the instance of the newest checkpoint; 0 if there is none
+ * @param leads whether this node is master
+ * @param isArriving whether a checkpoint of another node is arriving
+ */
+public record Situation(
+    long nanos,
+    boolean hasFormat,
+    List<Integer> fullMembers,
+    int neededFullMembers,
+    long chosenUpTo,
+    long heldUpTo,
+    long newestCheckpoint,
+    boolean leads,
+    boolean isArriving) {
+
+  /** Returns whether another member could send its state to a node. */
+  public boolean hasSourceFor(int node) {
+    return hasFormat && fullMembers.stream().anyMatch(member -> member != node);
+  }
+}

@@ -1,0 +1,355 @@
+package io.github.skywalker.paxos.runtime.codec;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.collect.Maps;
+import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.feed.FullTargets;
+import io.github.skywalker.paxos.protocol.heartbeats.FullDisks;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
+import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
+import io.github.skywalker.paxos.protocol.heartbeats.LinkReport;
+import io.github.skywalker.paxos.protocol.heartbeats.MasterReport;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
+import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupMark;
+import io.github.skywalker.proto.MachineVersionMark;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Converts heartbeats and grants between the classes of the core and those of Protocol Buffers. */
+public final class HeartbeatCodec {
+
+  /** Far more than any cluster has. */
+  private static final int MAX_LINKS = 30_000;
+
+  private static final int MAX_CONTENTS = 300;
+  private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
+
+  private HeartbeatCodec() {}
+
+  /**
+   * Encodes a heartbeat.
+   *
+   * @param syncedBatch the newest synced batch of this node's log
+   * @param clockJumpMillis the jump of this node's clock that its grants leave out: Rule T2
+   */
+  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch, long clockJumpMillis) {
+    var out =
+        io.github.skywalker.proto.Heartbeat.newBuilder()
+            .setSentNanos(beat.sentNanos())
+            .setDigest(beat.changeNumber())
+            .setSyncedBatch(syncedBatch)
+            .setClockJumpMillis(clockJumpMillis)
+            .setMasterPriority(beat.masterPriority())
+            .setNamesAllGroups(beat.changeNumber() != Heartbeats.WITHHELD) // For version 0.6.0.
+            .setLinks(write(beat.links()));
+    if (!beat.masters().equals(MasterReport.NONE)) {
+      out.getMastersBuilder().setLed(beat.masters().led()).addAllTakers(beat.masters().takers());
+    }
+    for (Heartbeats.GroupProgress mark : beat.progress()) {
+      out.addMarks(
+          GroupMark.newBuilder()
+              .setGroup(mark.group())
+              .setChosenUpTo(mark.chosenUpTo())
+              .setLearnsOnly(mark.participation() == Participation.LEARNS)
+              .setEnded(mark.participation() == Participation.ENDED)
+              .addAllMachines(mark.machines())
+              .setFounders(mark.founders())
+              .setFastFailover(mark.fastFailover())
+              .setMachinesStopped(mark.machinesStopped())
+              .setFault(fault(mark.condition()))
+              .addAllVersions(write(mark.versions()))
+              .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
+    }
+    for (Heartbeats.Advance advance : beat.advances()) {
+      out.addAdvancedGroups(advance.group()).addAdvancedChosenUpTo(advance.chosenUpTo());
+    }
+    return Envelope.newBuilder().setHeartbeat(out).build();
+  }
+
+  /** Adds to an encoded heartbeat how far this node has stored each group. Rule W3. */
+  public static Envelope withStored(Envelope encoded, Heartbeats.Heartbeat beat) {
+    var out = encoded.getHeartbeat().toBuilder();
+    for (int i = 0; i < beat.progress().size(); i++) {
+      out.getMarksBuilder(i).setStoredUpTo(beat.progress().get(i).storedUpTo());
+    }
+    beat.advances().forEach(advance -> out.addAdvancedStoredUpTo(advance.storedUpTo()));
+    return encoded.toBuilder().setHeartbeat(out).build();
+  }
+
+  /** Adds to an encoded heartbeat the space that this node has for a larger state. */
+  public static Envelope withSpace(Envelope encoded, FullDisks.Space space, String contents) {
+    if (space == FullDisks.Space.AMPLE) {
+      return encoded;
+    }
+    return encoded.toBuilder()
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .setDiskFull(space == FullDisks.Space.FULL)
+                .setDiskContents(contents)
+                .setDiskTight(space == FullDisks.Space.TIGHT))
+        .build();
+  }
+
+  /** Returns the contents of the sender's disk, as text that is safe for logs and terminals. */
+  public static String readContents(io.github.skywalker.proto.Heartbeat heartbeat) {
+    String text = heartbeat.getDiskContents();
+    return text.length() <= MAX_CONTENTS && PRINTABLE.matchesAllOf(text) ? text : "";
+  }
+
+  /** Returns the space that the sender of a heartbeat has for a larger state. */
+  public static FullDisks.Space readSpace(io.github.skywalker.proto.Heartbeat heartbeat) {
+    if (heartbeat.getDiskFull()) {
+      return FullDisks.Space.FULL;
+    }
+    return heartbeat.getDiskTight() ? FullDisks.Space.TIGHT : FullDisks.Space.AMPLE;
+  }
+
+  /** Adds to an encoded heartbeat the targets for whose messages this node has no memory. */
+  public static Envelope withFullTargets(Envelope encoded, FullTargets full) {
+    return encoded.toBuilder()
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .setAllTargetsFull(full.isAll())
+                .addAllFullTargets(full.checksums()))
+        .build();
+  }
+
+  public static FullTargets readFullTargets(io.github.skywalker.proto.Heartbeat beat) {
+    return new FullTargets(beat.getAllTargetsFull(), beat.getFullTargetsList());
+  }
+
+  /** Adds to an encoded heartbeat that this node closes in order. */
+  public static Envelope asLast(Envelope encoded) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().setIsLast(true))
+        .build();
+  }
+
+  /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
+  public static Envelope withCannotOpen(Envelope encoded) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().setCannotOpen(true))
+        .build();
+  }
+
+  /** Adds the groups whose mastership the receiver must give up to an encoded heartbeat. */
+  public static Envelope withWithdrawals(Envelope encoded, List<Integer> groups) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().addAllWithdrawFrom(groups))
+        .build();
+  }
+
+  /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
+  public static Envelope withFetched(
+      Envelope encoded, Map<Integer, Long> bytes, Set<Integer> loading) {
+    return encoded.toBuilder()
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .putAllFetchedBytes(bytes)
+                .putAllFetchedMebibytes(Maps.transformValues(bytes, each -> each >> 20))
+                .addAllLoading(loading))
+        .build();
+  }
+
+  /** Returns the bytes that the sender has fetched, by group. Version 0.6.0 tells mebibytes. */
+  public static Map<Integer, Long> fetchedBytes(io.github.skywalker.proto.Heartbeat encoded) {
+    return encoded.getFetchedMebibytesCount() > encoded.getFetchedBytesCount()
+        ? Maps.transformValues(encoded.getFetchedMebibytesMap(), each -> each << 20)
+        : encoded.getFetchedBytesMap();
+  }
+
+  private static io.github.skywalker.proto.LinkReport.Builder write(LinkReport links) {
+    var out =
+        io.github.skywalker.proto.LinkReport.newBuilder()
+            .addAllCut(links.cut())
+            .putAllDelayMillis(links.delayMillis())
+            .setSlow(links.isSlow())
+            .setCatchingUp(links.isCatchingUp());
+    for (int peer : links.reached()) {
+      out.addReached(peer).addRoundTripMicros(links.roundTripMicros().getOrDefault(peer, 0));
+    }
+    return out;
+  }
+
+  private static List<MachineVersionMark> write(VersionReport versions) {
+    if (versions.isNone()) {
+      return List.of();
+    }
+    return versions.supported().max(versions.reached()).byMachine().keySet().stream()
+        .map(
+            machine ->
+                MachineVersionMark.newBuilder()
+                    .setMachine(machine)
+                    .setSupported(versions.supported().get(machine))
+                    .setReached(versions.reached().get(machine))
+                    .build())
+        .toList();
+  }
+
+  /** Encodes the answer to a heartbeat. */
+  public static Envelope write(Heartbeats.Grant grant) {
+    return Envelope.newBuilder()
+        .setGrant(
+            io.github.skywalker.proto.Grant.newBuilder()
+                .setSentNanos(grant.sentNanos())
+                .setToBoot(grant.toBoot())
+                .setLeaseNanos(grant.leaseNanos())
+                .setStamp(MessageCodec.write(grant.stamp()))
+                .setDigest(grant.changeNumber())
+                .setWallMillis(grant.wallMillis()))
+        .build();
+  }
+
+  /** Decodes a heartbeat. */
+  public static Heartbeats.Heartbeat read(io.github.skywalker.proto.Heartbeat in)
+      throws MalformedMessageException {
+    if (in.getMarksCount() > Heartbeats.MAX_GROUPS) {
+      throw new MalformedMessageException(
+          "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
+    }
+    List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
+    // Most groups have equal versions, and share one report.
+    Map<List<MachineVersionMark>, VersionReport> reports = new HashMap<>();
+    for (GroupMark mark : in.getMarksList()) {
+      marks.add(
+          new Heartbeats.GroupProgress(
+              mark.getGroup(),
+              mark.getChosenUpTo(),
+              participation(mark),
+              mark.getMachinesCount() == 0
+                  ? Collections.emptySet()
+                  : new TreeSet<>(mark.getMachinesList()),
+              mark.getFounders(),
+              hosting(mark),
+              mark.getFastFailover(),
+              mark.getVersionsCount() == 0
+                  ? VersionReport.NONE
+                  : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
+              mark.getMachinesStopped(),
+              condition(mark),
+              mark.getStoredUpTo()));
+    }
+    return new Heartbeats.Heartbeat(
+        in.getSentNanos(),
+        in.getDigest(),
+        marks,
+        readAdvances(in),
+        in.getMasterPriority(),
+        read(in.getLinks()),
+        read(in.getMasters()));
+  }
+
+  private static List<Heartbeats.Advance> readAdvances(io.github.skywalker.proto.Heartbeat in)
+      throws MalformedMessageException {
+    int count = in.getAdvancedGroupsCount();
+    boolean hasStored = in.getAdvancedStoredUpToCount() > 0;
+    if (count > Heartbeats.MAX_ADVANCES
+        || in.getAdvancedChosenUpToCount() != count
+        || (hasStored && in.getAdvancedStoredUpToCount() != count)) {
+      throw new MalformedMessageException("a heartbeat with an impossible list of advances", null);
+    }
+    List<Heartbeats.Advance> advances = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      advances.add(
+          new Heartbeats.Advance(
+              in.getAdvancedGroups(i),
+              in.getAdvancedChosenUpTo(i),
+              hasStored ? in.getAdvancedStoredUpTo(i) : 0));
+    }
+    return advances;
+  }
+
+  private static MasterReport read(io.github.skywalker.proto.MasterReport in)
+      throws MalformedMessageException {
+    if (in.getLed() < 0 || in.getTakersCount() > MAX_LINKS) {
+      throw new MalformedMessageException("a heartbeat with an impossible report of masters", null);
+    }
+    return new MasterReport(in.getLed(), new TreeSet<>(in.getTakersList()));
+  }
+
+  private static LinkReport read(io.github.skywalker.proto.LinkReport in)
+      throws MalformedMessageException {
+    if (in.getReachedCount() + in.getCutCount() + in.getDelayMillisCount() > MAX_LINKS) {
+      throw new MalformedMessageException(
+          "a heartbeat with more than " + MAX_LINKS + " links", null);
+    }
+    Map<Integer, Integer> roundTrips = new TreeMap<>();
+    for (int i = 0; i < Math.min(in.getReachedCount(), in.getRoundTripMicrosCount()); i++) {
+      if (in.getRoundTripMicros(i) > 0) {
+        roundTrips.put(in.getReached(i), in.getRoundTripMicros(i));
+      }
+    }
+    return new LinkReport(
+        new TreeSet<>(in.getReachedList()),
+        new TreeSet<>(in.getCutList()),
+        new TreeMap<>(in.getDelayMillisMap()),
+        in.getSlow(),
+        in.getCatchingUp(),
+        roundTrips);
+  }
+
+  private static VersionReport readVersions(List<MachineVersionMark> marks) {
+    Map<Integer, Integer> supported = new TreeMap<>();
+    Map<Integer, Integer> reached = new TreeMap<>();
+    for (MachineVersionMark mark : marks) {
+      supported.put(mark.getMachine(), mark.getSupported());
+      reached.put(mark.getMachine(), mark.getReached());
+    }
+    return new VersionReport(MachineVersions.of(supported), MachineVersions.of(reached));
+  }
+
+  private static GroupMark.Fault fault(StateCondition condition) {
+    return switch (condition) {
+      case WAITING -> GroupMark.Fault.WAITING;
+      case DISPUTED -> GroupMark.Fault.DISPUTED;
+      case FAULTY -> GroupMark.Fault.FAULTY;
+      case INTACT, STOPPED, UNKNOWN, NONE -> GroupMark.Fault.NO_FAULT;
+    };
+  }
+
+  private static StateCondition condition(GroupMark mark) {
+    return switch (mark.getFault()) {
+      case WAITING -> StateCondition.WAITING;
+      case DISPUTED -> StateCondition.DISPUTED;
+      case FAULTY -> StateCondition.FAULTY;
+      case UNRECOGNIZED -> StateCondition.UNKNOWN;
+      case NO_FAULT -> mark.getMachinesStopped() ? StateCondition.STOPPED : StateCondition.INTACT;
+    };
+  }
+
+  private static Hosting hosting(GroupMark mark) {
+    return switch (mark.getHosting()) {
+      case OPEN, NOT_TOLD, UNRECOGNIZED -> Hosting.OPEN;
+      case LEADING -> Hosting.LEADING;
+      case REMOVED -> Hosting.REMOVED;
+    };
+  }
+
+  private static Participation participation(GroupMark mark) {
+    if (mark.getEnded()) {
+      return Participation.ENDED;
+    }
+    return mark.getLearnsOnly() ? Participation.LEARNS : Participation.VOTES;
+  }
+
+  /** Decodes the answer to a heartbeat. */
+  public static Heartbeats.Grant read(io.github.skywalker.proto.Grant in) {
+    return new Heartbeats.Grant(
+        in.getSentNanos(),
+        in.getToBoot(),
+        in.getLeaseNanos(),
+        MessageCodec.read(in.getStamp()),
+        in.getDigest(),
+        in.getWallMillis());
+  }
+}

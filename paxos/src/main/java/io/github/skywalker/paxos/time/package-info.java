@@ -1,8 +1,0 @@
-/**
- * Protects the time of groups against clocks that jump, reports a time that is ahead, and resets
- * it. Rules T1, T2.
- */
-@NullMarked
-package io.github.skywalker.paxos.time;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,125 @@
+package io.github.skywalker.paxos.protocol.budget;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replicas that reach one round each second. Rule Q19. */
+class DigestScheduleTest {
+
+  private static final long SECOND = 1_000_000_000;
+
+  /** One group on one node. */
+  private static final class Replica {
+    final DigestSchedule.Rounds rounds;
+    final double share;
+    final TreeSet<Long> taken = new TreeSet<>();
+    long costNanos;
+    long leftNanos;
+    long workedNanos;
+
+    Replica(DigestSchedule node, double seconds, double share) {
+      this.rounds = node.new Rounds();
+      this.costNanos = (long) (seconds * SECOND);
+      this.share = share;
+    }
+
+    void reach(long round) {
+      if (rounds.take(round, leftNanos > 0, round * SECOND)) {
+        taken.add(round);
+        leftNanos = costNanos;
+      }
+      long piece = Math.min(leftNanos, (long) (share * SECOND));
+      leftNanos -= piece;
+      workedNanos += piece;
+      rounds.worked(piece, (round + 1) * SECOND);
+    }
+  }
+
+  private static void run(List<Replica> replicas, long from, long to) {
+    for (long round = from; round <= to; round++) {
+      for (Replica replica : replicas) {
+        replica.reach(round);
+      }
+    }
+  }
+
+  @Test
+  void aSmallStateIsComparedInEachRound() {
+    Replica replica = new Replica(new DigestSchedule(0), 0.02, 1);
+
+    run(List.of(replica), 1, 1_000);
+
+    assertEquals(1_000, replica.taken.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.3, 1", "0.3, 0.05", "7, 1", "7, 0.05", "100, 1", "100, 0.05", "100, 0.3"})
+  void replicasOfDifferentSpeedsKeepTheirLimitAndCompareTheSameRounds(
+      double seconds, double share) {
+    List<Replica> replicas = new ArrayList<>();
+    for (double slowness : new double[] {0.4, 1, 1.7}) {
+      replicas.add(new Replica(new DigestSchedule(0), seconds * slowness, share));
+    }
+    long rounds = (long) (2_000 * seconds) + 4_000;
+
+    run(replicas, 1, rounds);
+
+    TreeSet<Long> common = new TreeSet<>(replicas.get(2).taken);
+    for (Replica replica : replicas) {
+      assertTrue(replica.workedNanos < rounds * SECOND / 19, replica.workedNanos + " ns");
+      common.retainAll(replica.taken);
+    }
+    // The slowest replica could take one of 43 * seconds rounds; the stride can halve that.
+    assertTrue(common.size() > rounds / (90 * seconds), common.size() + " of " + rounds);
+  }
+
+  @Test
+  void theLimitHoldsForAllGroupsTogetherAndEachOneIsCompared() {
+    DigestSchedule node = new DigestSchedule(0);
+    List<Replica> groups = new ArrayList<>();
+    for (int group = 0; group < 100; group++) {
+      groups.add(new Replica(node, 0.01 * (1 + group % 10), 1));
+    }
+
+    run(groups, 1, 20_000);
+
+    long worked = groups.stream().mapToLong(each -> each.workedNanos).sum();
+    assertTrue(worked < 20_000 * SECOND / 19, worked + " ns");
+    assertTrue(groups.stream().allMatch(each -> each.taken.last() > 15_000));
+  }
+
+  @Test
+  void manyGroupsKeepTheLimitFromTheSecondMinuteOn() {
+    DigestSchedule node = new DigestSchedule(0);
+    List<Replica> groups = new ArrayList<>();
+    for (int group = 0; group < 20; group++) {
+      groups.add(new Replica(node, 0.1, 1));
+    }
+    run(groups, 1, 60);
+    long first = groups.stream().mapToLong(each -> each.workedNanos).sum();
+
+    run(groups, 61, 360);
+
+    long later = groups.stream().mapToLong(each -> each.workedNanos).sum() - first;
+    assertTrue(first < 10 * SECOND, first + " ns");
+    assertTrue(later < 300 * SECOND / 18, later + " ns");
+  }
+
+  @Test
+  void aStateThatHasShrunkIsComparedInEachRoundAgain() {
+    Replica replica = new Replica(new DigestSchedule(0), 30, 1);
+    run(List.of(replica), 1, 10_000);
+
+    replica.costNanos = SECOND / 1_000;
+    run(List.of(replica), 10_001, 20_000);
+
+    assertEquals(5_000, replica.taken.tailSet(15_000L, false).size());
+  }
+}

@@ -1,0 +1,143 @@
+package io.github.skywalker.paxos.protocol.core;
+
+import static io.github.skywalker.paxos.protocol.core.TestValues.RETRY;
+import static io.github.skywalker.paxos.protocol.core.TestValues.members;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.util.Labels;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the queue of groups that want to contend, when only two may do so at the same time. */
+class ElectionTimerTest {
+
+  private static final long LONGEST_DELAY = 1_000;
+
+  private final ElectionLimit electionLimit = new ElectionLimit(2);
+  private final ElectionTimer first = electionTimer();
+  private final ElectionTimer second = electionTimer();
+  private final ElectionTimer third = electionTimer();
+  private final ElectionTimer fourth = electionTimer();
+
+  /** The groups that were told that they may contend, in order. */
+  private final List<ElectionTimer> woken = new ArrayList<>();
+
+  private ElectionTimer electionTimer() {
+    BuiltInState state = new BuiltInState(members(5));
+    Instances instances = new Instances(0, 100, () -> Long.MAX_VALUE);
+    Learner.Execution nothing =
+        new Learner.Execution() {
+          @Override
+          public void execute(long instance, Value value) {}
+
+          @Override
+          public void founded() {}
+        };
+    ElectionTimer timer =
+        new ElectionTimer(
+            new Replica.Options(
+                1, 1, true, 8, 1_000, RETRY, LONGEST_DELAY, 10_000, () -> Long.MAX_VALUE, 3),
+            Ballot.ZERO,
+            state,
+            instances,
+            new Learner(
+                1,
+                RETRY,
+                new Grants(1, 1, Long.MIN_VALUE),
+                state,
+                instances,
+                new Disagreement(
+                    1,
+                    RETRY,
+                    new Grants(1, 1, Long.MIN_VALUE),
+                    state,
+                    instances,
+                    new StepOutput(1, Labels.NONE)),
+                new StepOutput(1, Labels.NONE),
+                nothing),
+            electionLimit);
+    timer.onTurn(() -> woken.add(timer));
+    return timer;
+  }
+
+  @Test
+  void aGroupThatWaitsMayContendAsSoonAsAnotherHasFinished() {
+    assertTrue(first.begin());
+    assertTrue(second.begin());
+    assertFalse(third.begin());
+    assertTrue(third.isQueued());
+    assertEquals(List.of(), woken);
+    first.leave();
+    assertEquals(List.of(third), woken);
+    assertTrue(third.hasTurn());
+    assertFalse(fourth.begin(), "the place belongs to the group that has waited");
+    assertTrue(third.begin());
+    assertFalse(third.hasTurn());
+  }
+
+  @Test
+  void aGroupWithARequestGetsItsTurnFirst() {
+    List.of(first, second, third, fourth).forEach(ElectionTimer::begin);
+
+    fourth.hurry();
+    first.leave();
+    second.leave();
+
+    assertEquals(List.of(fourth, third), woken);
+  }
+
+  @Test
+  void groupsGetTheirTurnInTheOrderOfTheirRequests() {
+    assertTrue(first.begin());
+    assertTrue(second.begin());
+    assertFalse(fourth.begin());
+    assertFalse(third.begin());
+    assertFalse(fourth.begin());
+    first.leave();
+    second.leave();
+    assertEquals(List.of(fourth, third), woken);
+  }
+
+  @Test
+  void aGroupThatNoLongerWantsToContendIsPassedOver() {
+    assertTrue(first.begin());
+    assertTrue(second.begin());
+    assertFalse(third.begin());
+    assertFalse(fourth.begin());
+    third.leave();
+    first.leave();
+    assertEquals(List.of(fourth), woken);
+    assertTrue(fourth.begin());
+    assertFalse(third.begin());
+  }
+
+  @Test
+  void aGroupThatHasItsTurnAndDoesNotContendPassesItsPlaceOn() {
+    assertTrue(first.begin());
+    assertTrue(second.begin());
+    assertFalse(third.begin());
+    assertFalse(fourth.begin());
+    first.leave();
+    third.leave();
+    assertEquals(List.of(third, fourth), woken);
+    assertTrue(fourth.begin());
+  }
+
+  @Test
+  void aGroupCountsOnceHoweverOftenItContends() {
+    assertTrue(first.begin());
+    assertTrue(first.begin());
+    assertTrue(second.begin());
+    first.leave();
+    first.leave();
+    assertTrue(third.begin());
+    assertFalse(first.begin());
+  }
+}

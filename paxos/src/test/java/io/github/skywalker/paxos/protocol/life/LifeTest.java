@@ -1,0 +1,478 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.life.Setup.Origin;
+import io.github.skywalker.paxos.protocol.life.Survey.Answer;
+import io.github.skywalker.paxos.protocol.life.Survey.Machines;
+import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Transcripts of the life of node 1 in a group of three. Rules H1 to H10. */
+final class LifeTest {
+
+  private static final long CHOSEN = 10;
+  private static final Answer HEALTHY =
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false, true);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false, false, true);
+  private static final Answer FAILED =
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false, true);
+  private static final LifeEvent THROWS =
+      new LifeEvent.MachineFailed(
+          new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
+  private static final LifeEvent DAMAGE =
+      new LifeEvent.FaultFound(StateFault.ofFile("table", "rotten"));
+  private static final LifeEvent NO_ROOM = new LifeEvent.RoomLacked(100, List.of(1, 2, 3));
+  private static final LifeEvent RECEIVED = new LifeEvent.StateReceived(CHOSEN);
+
+  private Life life;
+  private List<Integer> members = List.of(1, 2, 3);
+  private boolean hasFormat = true;
+  private boolean leads;
+  private long nanos;
+  private long stepTicket;
+  private long surveyTicket;
+
+  private void open(Origin origin) {
+    life =
+        new Life(
+            new Setup(7, 1, 1, origin, true, true, true, 100, Labels.NONE),
+            Skips.NONE,
+            DisputeState.NONE);
+  }
+
+  private void start(Origin origin) {
+    open(origin);
+    expect(new LifeEvent.Started(), State.SERVING, "");
+  }
+
+  /** Steps the life, and compares its state and the names of its effects. */
+  private List<LifeEffect> expect(LifeEvent event, State state, String names) {
+    List<LifeEffect> effects =
+        life.step(event, new Situation(nanos, hasFormat, members, 2, CHOSEN, 9, 5, leads, false));
+    for (LifeEffect effect : effects) {
+      if (effect instanceof LifeEffect.AskReplicas ask) {
+        surveyTicket = ask.ticket();
+      }
+    }
+    for (long ticket = stepTicket; ticket < stepTicket + 20; ticket++) {
+      stepTicket = life.awaits(ticket) ? ticket : stepTicket;
+    }
+    assertEquals(
+        names,
+        effects.stream()
+            .filter(effect -> !(effect instanceof LifeEffect.Changed))
+            .map(effect -> effect.getClass().getSimpleName())
+            .collect(Collectors.joining(" ")));
+    assertEquals(state, life.view().state());
+    return effects;
+  }
+
+  private LifeEvent done() {
+    return new LifeEvent.StepDone(stepTicket);
+  }
+
+  private LifeEvent answers(Answer second, Answer third) {
+    return new LifeEvent.Surveyed(
+        surveyTicket, new Survey(new TreeMap<>(Map.of(2, second, 3, third))));
+  }
+
+  private void rebuilds(LifeEvent event, String names) {
+    var unused = expect(event, State.REBUILDING, names);
+  }
+
+  /** From the arrival of the state to the end, for machines that can load it. */
+  private void loadsReceivedState() {
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "StartMachines");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  private void repairsDamage() {
+    rebuilds(DAMAGE, "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void theCorePausesAndEndsAReplica() {
+    open(Origin.PROGRAM);
+    assertEquals(State.OPENING, life.view().state());
+    expect(new LifeEvent.Started(), State.SERVING, "");
+    expect(new LifeEvent.VotingChanged(Participation.LEARNS, "full"), State.PAUSED, "");
+    assertEquals("full", life.view().reason());
+    expect(new LifeEvent.VotingChanged(Participation.VOTES, null), State.SERVING, "");
+    expect(new LifeEvent.VotingChanged(Participation.ENDED, "closed"), State.ENDED, "");
+    expect(DAMAGE, State.ENDED, "");
+    assertTrue(life.view().needsRestart());
+  }
+
+  @Test
+  void aCommandThatFailsEverywhereIsReportedWhenNoReplicaCanStillExecuteIt() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(answers(FAILED, BEHIND), State.WAITING, "SetTimer");
+    assertFalse(life.view().failsOnMajority());
+    expect(answers(FAILED, FAILED), State.WAITING, "TellListeners SetTimer");
+    assertTrue(life.view().failsOnMajority());
+    assertFalse(life.view().needsRestart());
+  }
+
+  @Test
+  void aReplicaThatNeverReachesTheCommandDelaysTheReportForThreeSeconds() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    nanos += Duration.ofSeconds(3).toNanos();
+    expect(answers(FAILED, BEHIND), State.WAITING, "TellListeners SetTimer");
+  }
+
+  @Test
+  void aManagedMasterThatHasThrownHandsOverAndTriesItsOwnStateWithGrowingPauses() {
+    start(Origin.TYPE);
+    leads = true;
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.WAITING, "HandOver TellListeners SetTimer");
+    assertFalse(life.view().acceptsStateOf(2));
+    expect(NO_ROOM, State.WAITING, "");
+    for (long seconds : List.of(2L, 4L, 8L, 16L, 32L, 60L, 60L)) {
+      beginsAttempt();
+      LifeEffect timer = expect(THROWS, State.WAITING, "SetTimer AskReplicas").get(0);
+      assertEquals(Duration.ofSeconds(seconds).toNanos(), ((LifeEffect.SetTimer) timer).nanos());
+    }
+    beginsAttempt();
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  private void beginsAttempt() {
+    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
+    assertTrue(life.view().needsMachines() && life.view().keepsFiles());
+    expect(new LifeEvent.MachinesCreated(true), State.WAITING, "StartMachines AskReplicas");
+    expect(done(), State.WAITING, "AskReplicas");
+  }
+
+  @Test
+  void theSurveyForASkipEndsTheRunningAttempt() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    beginsAttempt();
+    LifeEvent passed = done();
+    expect(new LifeEvent.SkipPlanned(), State.WAITING, "StopMachines SetTimer AskReplicas");
+    expect(passed, State.WAITING, "");
+  }
+
+  private static LifeEvent thrown(long instance, Throwable cause) {
+    return new LifeEvent.MachineFailed(
+        new MachineFailure(7, instance, 1001, "bug", cause, List.of()), cause != null);
+  }
+
+  @Test
+  void aManagedMasterWithProofOfDamageGetsNewMachinesAfterTheState() {
+    start(Origin.TYPE);
+    leads = true;
+    expect(
+        thrown(CHOSEN, new DamagedStateException("wrong checksum")),
+        State.WAITING,
+        "KeepLog SetTimer AskReplicas");
+    rebuilds(answers(FAILED, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    assertEquals(
+        List.of(new LifeEffect.AskForState(3, CHOSEN), new LifeEffect.HandOver(3)),
+        expect(answers(FAILED, HEALTHY), State.REBUILDING, "AskForState HandOver SetTimer")
+            .subList(0, 2));
+    rebuilds(new LifeEvent.StateReceived(CHOSEN - 1), "");
+    assertFalse(life.view().needsMachines());
+
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().needsMachines());
+    assertFalse(life.view().needsRestart());
+    rebuilds(new LifeEvent.MachinesCreated(false), "StartMachines");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+  }
+
+  @Test
+  void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
+    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, false, false, true);
+    for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
+      start(Origin.PROGRAM);
+      expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
+      expect(answers(ahead, ahead), State.WAITING, "TellListeners SetTimer");
+      assertEquals(instance > CHOSEN, life.view().needsRestart());
+    }
+  }
+
+  @Test
+  void aDamagedStaticReplicaAsksForItsRestartOnlyWhenItHasTheState() {
+    start(Origin.PROGRAM);
+    expect(
+        thrown(CHOSEN, new DamagedStateException("wrong checksum")),
+        State.WAITING,
+        "KeepLog AskReplicas");
+    rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "AskReplicas");
+    assertFalse(life.view().needsRestart());
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas TellListeners");
+    assertTrue(life.view().needsRestart());
+
+    rebuilds(new LifeEvent.SpaceNeeded(), "");
+    rebuilds(answers(HEALTHY, HEALTHY), "AskForState SetTimer");
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "AskReplicas");
+  }
+
+  @Test
+  void aFailureEndsTheCatalogAndAnyReplicaBeforeFormat4() {
+    start(Origin.LIBRARY);
+    expect(THROWS, State.WAITING, "KeepLog AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
+
+    hasFormat = false;
+    start(Origin.TYPE);
+    expect(THROWS, State.ENDED, "End");
+  }
+
+  /** Returns a comparison in which the nodes 1 to 3 have the letters of a text as digests. */
+  private static LifeEvent compared(long instance, String digests) {
+    return new LifeEvent.Compared(
+        new Evidence(
+            instance,
+            1001,
+            List.of(1, 2, 3),
+            IntStream.range(0, digests.length())
+                .mapToObj(
+                    i ->
+                        new Evidence.Digest(i + 1, digests.substring(i, i + 1), "1.0", false, 0, 0))
+                .toList()));
+  }
+
+  private static LifeEvent named(int round, int node) {
+    return new LifeEvent.DisputeLearned(
+        new Decision(round, node, CHOSEN, List.of(node), List.of(), null), null);
+  }
+
+  @Test
+  void onlyAMajorityStopsAReplicaAndOnlyADecisionEndsTheDispute() {
+    start(Origin.TYPE);
+    expect(compared(8, "ab"), State.SERVING, "StoreDispute Warn AskReplicas");
+    assertFalse(life.view().offersState() || life.view().acceptsStateOf(2));
+    expect(NO_ROOM, State.SERVING, "");
+    expect(compared(8, "abb"), State.DISPUTED, "StoreDispute Warn AskReplicas");
+    expect(compared(9, "bbb"), State.DISPUTED, "");
+    expect(named(1, 1), State.SERVING, "StoreDispute Preserve");
+    expect(compared(CHOSEN + 1, "abb"), State.SERVING, ""); // Digests of the overruled states.
+  }
+
+  /** Lets a decision for node 3 overrule a replica that knows of no dispute. */
+  private void fetchesFromThird() {
+    start(Origin.PROGRAM);
+    rebuilds(named(1, 3), "StoreDispute Report Preserve");
+    rebuilds(done(), "StopMachines Store");
+    assertFalse(life.view().acceptsStateOf(3));
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().acceptsStateOf(3));
+  }
+
+  @Test
+  void aDecisionThatArrivesInALaterDisputeDeletesNoState() {
+    fetchesFromThird();
+    Decision decision = life.view().dispute().decision();
+    rebuilds(
+        new LifeEvent.DisputeLearned(decision, Evidence.UNKNOWN), "StoreDispute Warn AskReplicas");
+    assertFalse(life.view().acceptsStateOf(3));
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    assertTrue(life.view().isRevocable());
+  }
+
+  @Test
+  void theFetchedStateContainsTheInstanceOfTheDecision() {
+    fetchesFromThird();
+    Decision ahead = new Decision(2, 3, CHOSEN + 5, List.of(3), List.of(), null);
+    rebuilds(new LifeEvent.DisputeLearned(ahead, null), "StoreDispute AskReplicas");
+    assertEquals(CHOSEN + 5, life.view().wantedInstance());
+  }
+
+  @Test
+  void aStateThatWasAdmittedBeforeTheLastDecisionIsNotAdopted() {
+    fetchesFromThird();
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(named(2, 2), "StoreDispute AskReplicas");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "");
+    assertEquals(CHOSEN + 1, life.view().wantedInstance());
+
+    rebuilds(new LifeEvent.StateComplete(2), "");
+    rebuilds(new LifeEvent.StateReceived(CHOSEN + 1), "Adopt");
+  }
+
+  @Test
+  void aDecisionDuringTheAdoptionBeginsTheFetchAgain() {
+    fetchesFromThird();
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    rebuilds(RECEIVED, "Adopt");
+    LifeEvent adopted = done();
+    rebuilds(named(2, 2), "StoreDispute Store");
+    rebuilds(adopted, "");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().dispute().isOverruled());
+    assertFalse(life.view().isRevocable());
+  }
+
+  @Test
+  void aMemberThatMayHaveIgnoredTheDecisionIsAskedOnlyWhenTheKeepersHaveLeft() {
+    Answer earlierVersion = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false, false);
+    Survey withoutKeeper = new Survey(new TreeMap<>(Map.of(2, earlierVersion)));
+    fetchesFromThird();
+    rebuilds(new LifeEvent.Surveyed(surveyTicket, withoutKeeper), "SetTimer");
+    members = List.of(1, 2);
+    rebuilds(
+        new LifeEvent.Surveyed(surveyTicket, withoutKeeper), "StoreDispute AskForState SetTimer");
+  }
+
+  @Test
+  void anOverruledStateIsPreservedAndThenFetchedOnlyFromTheKeepers() {
+    start(Origin.PROGRAM);
+    LifeEvent differs = compared(8, "aab");
+    expect(differs, State.SERVING, "StoreDispute Warn AskReplicas");
+    rebuilds(named(1, 3), "StoreDispute Report Preserve");
+    rebuilds(done(), "StopMachines Store");
+    rebuilds(done(), "AskReplicas");
+    assertEquals(
+        new LifeEffect.AskForState(3, CHOSEN),
+        expect(answers(HEALTHY, HEALTHY), State.REBUILDING, "AskForState SetTimer").get(0));
+    assertTrue(life.view().isRevocable());
+    rebuilds(new LifeEvent.StateComplete(3), "");
+    assertFalse(life.view().isRevocable());
+    rebuilds(RECEIVED, "Adopt");
+    rebuilds(done(), "StartMachines StoreDispute");
+    rebuilds(done(), "");
+    expect(done(), State.SERVING, "Repaired");
+    expect(differs, State.SERVING, ""); // The digest of the former state has taken long.
+  }
+
+  @Test
+  void theOnlyMemberContinuesWithAWarning() {
+    members = List.of(1);
+    start(Origin.TYPE);
+    expect(DAMAGE, State.SERVING, "Warn");
+    assertTrue(life.view().warning().contains("Restore a backup"));
+  }
+
+  @Test
+  void aFaultOfTheOpeningStopsTheMachinesAndIsRepairedAfterTheStart() {
+    open(Origin.PROGRAM);
+    rebuilds(new LifeEvent.FaultFound(StateFault.ofMark("NO_ROOM")), "StopMachines Report");
+    rebuilds(new LifeEvent.Started(), "Store");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
+    start(Origin.PROGRAM);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true, false, true);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false, false, true);
+    for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
+      expect(NO_ROOM, State.SERVING, "AskReplicas");
+      assertTrue(life.view().mayDelete());
+      life.step(
+          answers(HEALTHY, doubtful),
+          new Situation(0, true, members, 2, CHOSEN, 9, 5, false, false));
+      assertEquals(State.SERVING, life.view().state());
+      assertFalse(life.view().mayDelete());
+    }
+    expect(new LifeEvent.RoomLacked(100, List.of(1, 2, 3, 4)), State.SERVING, "AskReplicas");
+    expect(answers(HEALTHY, HEALTHY), State.SERVING, "");
+
+    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    rebuilds(answers(HEALTHY, HEALTHY), "StopMachines Report Store");
+    rebuilds(done(), "DeleteState");
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @Test
+  void aSurveyFromBeforeTheClaimDoesNotAllowADeletion() {
+    start(Origin.PROGRAM);
+    expect(new LifeEvent.SpaceNeeded(), State.SERVING, "AskReplicas");
+    LifeEvent early = answers(HEALTHY, HEALTHY);
+    expect(NO_ROOM, State.SERVING, "AskReplicas");
+    expect(early, State.SERVING, "");
+  }
+
+  @Test
+  void aSkipDuringAnAttemptNeedsMachinesWithoutTheFormerFiles() {
+    start(Origin.TYPE);
+    expect(THROWS, State.WAITING, "KeepLog SetTimer AskReplicas");
+    expect(new LifeEvent.Tick(stepTicket), State.WAITING, "AskReplicas");
+    LifeEvent late = new LifeEvent.MachinesCreated(true);
+    rebuilds(
+        new LifeEvent.SkipLearned(new Skip(CHOSEN, 1, CHOSEN + 1), CHOSEN, 0),
+        "StopMachines Report UseSkips Store");
+    rebuilds(late, "");
+    rebuilds(done(), "AskReplicas");
+    assertTrue(life.view().needsMachines());
+  }
+
+  @Test
+  void aFailedStepIsRepeatedAfterAPauseUntilItSucceeds() {
+    start(Origin.PROGRAM);
+    rebuilds(DAMAGE, "StopMachines Report Store");
+    for (int i = 0; i < 5; i++) {
+      rebuilds(new LifeEvent.StepFailed(stepTicket, "too many files"), "Warn SetTimer AskReplicas");
+      assertTrue(life.view().reason().endsWith("too many files"));
+      rebuilds(new LifeEvent.Tick(stepTicket), "Store");
+    }
+    rebuilds(done(), "AskReplicas");
+    loadsReceivedState();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Too many open files, open files",
+    "Cannot allocate memory, memory",
+    "Permission denied, permissions",
+    "Resource temporarily unavailable, threads or the lock of a file",
+    "No space left on device, disk space"
+  })
+  void theAdviceNamesAShortageOfTheProcess(String error, String resource) {
+    start(Origin.TYPE);
+    Exception shortage =
+        new IllegalStateException("cannot store the row", new IOException("000012.sst: " + error));
+    expect(
+        new LifeEvent.StateUnavailable(
+            new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
+        State.WAITING,
+        "KeepLog SetTimer AskReplicas");
+
+    String reason = life.view().reason();
+    assertTrue(reason.contains("lacks " + resource + ", correct only"), reason);
+  }
+
+  @Test
+  void repeatedDamageNeverEndsAReplica() {
+    start(Origin.PROGRAM);
+    for (int i = 0; i < 5; i++) {
+      repairsDamage();
+    }
+  }
+}
