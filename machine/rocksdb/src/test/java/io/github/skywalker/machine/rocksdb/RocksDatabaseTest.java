@@ -100,13 +100,14 @@ class RocksDatabaseTest {
       database.put(bytes("large"), noise(1 << 20));
       database.commit(instance - 1);
       database.flush();
-      database.put(bytes("large"), noise(1));
+      // A pass may begin here, so these writes alone must be large enough for another one.
+      database.put(bytes("large"), new byte[1 << 20]);
       database.commit(instance);
 
       database.freeDeletedSpace();
 
       Await.slowly(30, "the compaction")
-          .until(() -> tables(0).stream().allMatch(table -> table.toFile().length() < 1 << 20));
+          .until(() -> tables(0).stream().allMatch(table -> table.toFile().length() < 1 << 19));
       Await.slowly(30, "the end of the pass").until(() -> tables(0).size() == 1);
     }
   }
