@@ -229,13 +229,15 @@ public final class FailedCommands {
       }
     }
 
-    /** Whether most full members have failed at the command, or cannot reach it before a skip. */
+    /**
+     * Whether most members are witnesses, have failed at the command, or cannot reach it. Rule K3.
+     */
     private boolean isMajorityStuck(MachineFailure failure, Map<Integer, MachinesTold> answers) {
       long stuck =
           parts.roles().full().stream()
               .filter(node -> node == context.node() || isStuck(answers.get(node), failure))
               .count();
-      return 2 * stuck > parts.roles().full().size();
+      return stuck + parts.roles().witnesses().size() > parts.roles().full().size() - stuck;
     }
 
     private boolean isStuck(@Nullable MachinesTold answer, MachineFailure failure) {

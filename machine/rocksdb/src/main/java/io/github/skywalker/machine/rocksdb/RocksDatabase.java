@@ -172,8 +172,8 @@ public final class RocksDatabase implements AutoCloseable {
   /**
    * Frees the space of deleted and overwritten records in the background, for all changes that are
    * committed up to a minute from now, in all databases of the engine on this volume. Call it for
-   * an execution with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}. Without
-   * deletions, a database is compacted again after each MiB of writes.
+   * an execution with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}.
+   * Without deletions, a database is compacted again after each MiB of writes.
    */
   public void freeDeletedSpace() {
     volume.wantDeletedSpace();
