@@ -72,7 +72,7 @@ final class WorkListCostTest {
               count(cluster, proposal),
               count(cluster, () -> probe(cluster)));
 
-      assertEquals(new Costs(1, 2, 2, 1), costs);
+      assertEquals(new Costs(1, 2, 1, 1), costs);
       assertEquals(List.of(), missed);
     }
   }

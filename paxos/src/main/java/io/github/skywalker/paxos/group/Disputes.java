@@ -254,9 +254,9 @@ public final class Disputes {
               + context.labels().ofNode(node)
               + " have stopped, so their state cannot be copied. "
               + (named.getState() == MachinesTold.State.FAILED
-                  ? "If it is the right one, first deploy a corrected machine there. Or stop the"
-                      + " nodes that have executed the command, and name them as down in"
-                      + " \"skip-command\""
+                  ? "If it is the right one, first deploy a corrected machine there, or run"
+                      + " \"skip-command\". Before a skip, stop the nodes that have executed the"
+                      + " command, and name them as down"
                   : "Name another node"));
     }
     if (named.getChosenUpTo() == 0 && named.getAppliedUpTo() == 0) {

@@ -1,8 +1,10 @@
 package io.github.skywalker.testkit.sim;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -102,6 +104,8 @@ class MutantTest {
     if (found.failure == null) {
       fail("not found by " + mutant.seeds() + ", nor by the first " + most + " seeds");
     }
+    assertNull(
+        Scenarios.failureOf(found.seed.toString()), found.seed + " also fails without the variant");
     REPORT.add("  " + mutant + ": found by seed " + found.seed + ", not by " + mutant.seeds());
     if (NOTED) {
       Mutants.replaceSeeds(mutant, found.seed);
