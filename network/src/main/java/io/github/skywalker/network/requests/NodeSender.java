@@ -90,9 +90,11 @@ public final class NodeSender implements RequestSender {
     return routers.apply(group.id()).query(group, machine, question, consistency, timeout);
   }
 
+  /** A proposal that is held will most likely get the last id of its name, and its callbacks. */
   @Override
   public <R> CompletableFuture<R> newFuture(GroupKey group) {
-    GroupKey key = resolve(group);
+    int id = group.hasId() ? KnownGroups.NO_ID : groups.lastIdOf(group.name());
+    GroupKey key = id == KnownGroups.NO_ID ? group : GroupKey.of(id);
     return routers.apply(key.id()).newFuture(key);
   }
 

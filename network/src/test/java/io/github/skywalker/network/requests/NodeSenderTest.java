@@ -120,6 +120,28 @@ final class NodeSenderTest {
     loop.run();
   }
 
+  /** Otherwise a callback could wait for that future, which would block the group for good. */
+  @Test
+  void theFutureOfAHeldProposalBelongsToTheCallbacksOfItsLastId() {
+    isKnown = true;
+    isOld = true;
+    List<Integer> asked = new ArrayList<>();
+    NodeSender watched =
+        new NodeSender(
+            new Copy(),
+            id -> {
+              asked.add(id);
+              return router;
+            },
+            loop,
+            loop,
+            refusal -> {});
+
+    var unused = watched.newFuture(BY_NAME);
+
+    assertEquals(List.of(ID), asked);
+  }
+
   @Test
   void aCallToAGroupThatHasJustBecomeKnownFollowsThoseThatWait() {
     propose(BY_NAME, BY_ID, BY_NAME);
