@@ -45,6 +45,7 @@ final class JournalIndex {
   private int[] openGroups = GroupSet.NONE;
 
   private long visits;
+  private long deletions;
 
   JournalIndex(SegmentPositions segmentPositions) {
     this.segmentPositions = segmentPositions;
@@ -76,6 +77,11 @@ final class JournalIndex {
       openGroups = GroupSet.union(openGroups, GroupSet.sorted(added, added.length));
     }
     return openGroups;
+  }
+
+  /** Returns how many records have deleted values. */
+  synchronized long deletions() {
+    return deletions;
   }
 
   /** Returns how many entries of groups were sorted or summed. Tests bound this work. */
@@ -155,7 +161,8 @@ final class JournalIndex {
     }
   }
 
-  private static void delete(GroupIndex groupIndex, Segment segment, int code, long instance) {
+  private void delete(GroupIndex groupIndex, Segment segment, int code, long instance) {
+    deletions++;
     switch (code) {
       case BatchFormat.CLEAN -> {
         if (instance > groupIndex.cleanedUpTo) {

@@ -25,12 +25,6 @@ final class Reclaimer {
   /** Under load, the log must grow by this many bytes for each copied byte. */
   private static final int APPENDED_FOR_EACH_COPIED = 2;
 
-  /**
-   * If the log contains more garbage than this number of segments, needed records are copied even
-   * from a segment with little garbage.
-   */
-  private static final int MAX_GARBAGE_SEGMENTS = 4;
-
   private final JournalIndex index;
   private final SegmentPositions segmentPositions;
   private final int segmentBytes;
@@ -39,6 +33,7 @@ final class Reclaimer {
   private @Nullable Pass pass;
   private long estimatedAt = -1;
   private int estimatedSegments;
+  private long estimatedDeletions;
   private long copiedAt;
 
   Reclaimer(
@@ -100,17 +95,23 @@ final class Reclaimer {
     if (2 * index.neededBytes(sealed[0]) <= sealed[0].end()) {
       return true;
     }
-    if (estimatedSegments == sealed.length) {
+    // Groups delete their values also after the last segment has filled.
+    if (estimatedSegments == sealed.length && estimatedDeletions == index.deletions()) {
       return false;
     }
     estimatedSegments = sealed.length;
+    estimatedDeletions = index.deletions();
     long total = 0;
     long needed = 0;
     for (Segment segment : sealed) {
       total += segment.end();
       needed += index.neededBytes(segment);
+      if (2 * needed
+          <= total) { // The copies of these oldest segments free at least their own size.
+        return true;
+      }
     }
-    return total - needed > Math.max((long) MAX_GARBAGE_SEGMENTS * segmentBytes, total / 2);
+    return false;
   }
 
   /** Copies the needed records of one segment, in several steps. */
