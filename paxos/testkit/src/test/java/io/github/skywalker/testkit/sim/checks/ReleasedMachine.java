@@ -121,11 +121,13 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
     return null;
   }
 
-  private void executed(Command command) {
+  /** Notes that the call with a command has returned, so that a caller may get its result. */
+  public void executed(Command command) {
     command.executors.add(process.nodeId());
   }
 
-  private Command run(Execution execution) {
+  /** Checks a command, and applies it to the state or throws. */
+  public Command run(Execution execution) {
     checkUsable("execute");
     reference.get().update();
     Command command = reference.get().find(execution.value());

@@ -240,7 +240,8 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
       count(Feature.STORED_STATE);
       fabric.figures().add("feeds kept through a close", feedOptions().isPresent() ? 1 : 0);
     }
-    Object[] outputs = executions.stream().map(this::execute).toArray();
+    Object[] outputs = executions.stream().map(this::run).toArray();
+    executions.forEach(this::executed);
     reached(executions.get(0).instance());
     if (stored != null) {
       stored.called(executedUpTo, storedBookings);
@@ -250,13 +251,30 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   @Override
   public byte[] execute(Execution execution) {
+    byte[] output = run(execution);
+    executed(execution);
+    return output;
+  }
+
+  private static boolean isProposal(Execution execution) {
+    return execution.sender().isEmpty() && execution.reply().isEmpty();
+  }
+
+  /** A call that throws has executed none of its commands, because none gets a result. */
+  private void executed(Execution execution) {
+    if (observed != null && isProposal(execution)) {
+      observed.machine.executed(
+          Objects.requireNonNull(observed.reference.get().find(execution.value())));
+    }
+  }
+
+  private byte[] run(Execution execution) {
     if (execution.isDiskFull()) {
       count(Feature.FULL_DISKS);
     }
-    boolean isProposal = execution.sender().isEmpty() && execution.reply().isEmpty();
+    boolean isProposal = isProposal(execution);
     if (observed != null && isProposal) {
-      var unused = observed.machine.execute(execution);
-      var command = Objects.requireNonNull(observed.reference.get().find(execution.value()));
+      var command = observed.machine.run(execution);
       if (command.triggers == observed.build && observed.build.bug() == Build.Bug.DIVERGES) {
         mark.diverge(execution.instance());
       }
