@@ -249,6 +249,7 @@ final class Budget {
         .setSoftPendingCompactionBytesLimit(CompactionPace.STOPPING_BYTES)
         .setHardPendingCompactionBytesLimit(CompactionPace.STOPPING_BYTES)
         .setMaxOpenFiles(filesPerDatabase)
+        .setMaxFileOpeningThreads(1) // Otherwise each opening starts 15 threads for a few tables.
         .setTableCacheNumshardbits(0) // Each shard would round its part of the limit up.
         .setAllowFAllocate(false)
         .setAvoidFlushDuringShutdown(true) // That flush would wait for compactions.
