@@ -61,19 +61,19 @@ final class ShardsCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "TIME",
-      defaultValue = "40s",
+      defaultValue = "70s",
       description = "load before the first round")
   private Duration warmup = Duration.ZERO;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
-      defaultValue = "1s",
+      defaultValue = "500ms",
       description = "length of each measurement")
   private Duration duration = Duration.ZERO;
 
   @Option(names = "--rounds", paramLabel = "N", description = "number of pairs of measurements")
-  private int rounds = 16;
+  private int rounds = 60;
 
   @Override
   public Integer call() throws IOException {
