@@ -260,7 +260,9 @@ public final class Disputes {
                   : "Name another node"));
     }
     if (named.getChosenUpTo() == 0 && named.getAppliedUpTo() == 0) {
-      return result(Status.CONFLICT, "node " + node + " has no state yet. Name another node");
+      return result(
+          Status.CONFLICT,
+          "node " + context.labels().ofNode(node) + " has no state yet. Name another node");
     }
     DisputeState known = life.view().dispute();
     Predicate<MachinesTold> isPassed =

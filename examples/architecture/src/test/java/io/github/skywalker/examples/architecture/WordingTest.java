@@ -89,6 +89,13 @@ class WordingTest {
   }
 
   @Test
+  void noRefusalBeginsWithTheNumberOfAGroupOrNode() throws IOException {
+    String refusal = "(?:Status\\.\\w+,|failed\\()\\s*\"[^\"]*(?i:group|node) \"";
+    assertEquals(
+        Set.of(), classesWith(Pattern.compile(refusal + "\\s*\\+\\s*(?:group|node)\\s*\\+")));
+  }
+
+  @Test
   void onlyReleasedCallsAndOldSendersNeedAParser() throws IOException {
     assertEquals(
         Set.of("CatalogCalls", "OldTexts"), classesWith(Pattern.compile("Labeling(\\.|::)\\w")));

@@ -9,6 +9,7 @@ import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,18 +32,12 @@ public final class MessageCut {
    *
    * @param behind the group whose copy is too old or missing; may be the catalog
    * @param ahead the group whose copy has the effect
-   * @param need names the cause, and does not depend on how far the copy is behind
+   * @param text names both groups and the cause, and does not depend on how far the copy is behind
    */
-  public record Conflict(int behind, int ahead, String need) {
+  public record Conflict(int behind, int ahead, String text) {
     @Override
     public String toString() {
-      return "the copy of "
-          + (behind == Catalog.GROUP ? "the catalog" : "group " + behind)
-          + " lacks "
-          + need
-          + ", on which the copy of group "
-          + ahead
-          + " depends";
+      return text;
     }
   }
 
@@ -60,12 +55,14 @@ public final class MessageCut {
   /** By the id under which the messages were sent, and the present id of the target. */
   private final Map<Pair, Long> executed = new HashMap<>();
 
+  private final Map<Integer, String> names = new HashMap<>();
   private final List<Conflict> conflicts = new ArrayList<>();
 
   private MessageCut(CatalogImage catalog, Map<Integer, MessageImage> copies) {
     this.copies = new TreeMap<>(copies);
     this.isNewerThanCatalog = newerThan(catalog);
     this.present = presentIds(catalog);
+    catalog.getGroupsList().forEach(row -> names.put(row.getId(), row.getName()));
   }
 
   /** Returns a test for the groups that were created or converted after a copy of the catalog. */
@@ -91,7 +88,7 @@ public final class MessageCut {
     MessageCut cut = new MessageCut(catalog, copies);
     for (CatalogGroup row : catalog.getGroupsList()) {
       if (copies.containsKey(row.getId()) && !Lineage.isKnown(row)) {
-        cut.conflicts.add(new Conflict(Catalog.GROUP, row.getId(), "the end of a recovery"));
+        cut.add(Catalog.GROUP, row.getId(), "the end of a recovery");
       }
     }
     cut.copies.forEach(cut::index);
@@ -125,9 +122,7 @@ public final class MessageCut {
     for (MessageRange answered : messages.getStreamsList()) {
 
       if (answered.getUpTo() > executed.getOrDefault(new Pair(answered.getSender(), target), 0L)) {
-        conflicts.add(
-            new Conflict(
-                target, sender, "the execution of " + message(answered, answered.getUpTo())));
+        add(target, sender, "the execution of " + message(answered, answered.getUpTo()));
       }
     }
   }
@@ -141,19 +136,32 @@ public final class MessageCut {
     SentMessages source =
         sent.getOrDefault(new Pair(sender, target), SentMessages.getDefaultInstance());
     if (!source.hasBound()) { // The binding has not begun yet, or has ended.
-      conflicts.add(new Conflict(Catalog.GROUP, sender, "a possible deletion of group " + target));
+      add(Catalog.GROUP, sender, "a possible deletion of " + name(target));
     }
     if (range.getUpTo() > source.getAnswered() + source.getWaitingCount()) {
-      conflicts.add(new Conflict(sender, target, message(range, range.getUpTo())));
+      add(sender, target, message(range, range.getUpTo()));
     }
     long forgotten = range.getUpTo() - messages.getResultsCount();
     if (forgotten > source.getAnswered()) {
-      conflicts.add(new Conflict(sender, target, "the reply to " + message(range, forgotten)));
+      add(sender, target, "the reply to " + message(range, forgotten));
     }
   }
 
-  private static String message(MessageRange range, long number) {
-    return "message " + number + " of group " + range.getSender();
+  private void add(int behind, int ahead, String need) {
+    String text =
+        String.format(
+            "the copy of %s lacks %s, on which the copy of %s depends",
+            name(behind), need, name(ahead));
+    conflicts.add(new Conflict(behind, ahead, text));
+  }
+
+  private String message(MessageRange range, long number) {
+    return "message " + number + " of " + name(range.getSender());
+  }
+
+  private String name(int group) {
+    Labels labels = names::get;
+    return group == Catalog.GROUP ? "the catalog" : "group " + labels.ofGroup(group);
   }
 
   /**
@@ -165,9 +173,9 @@ public final class MessageCut {
       return id;
     }
     if (id != null) {
-      conflicts.add(new Conflict(id, group, "the whole state"));
+      add(id, group, "the whole state");
     } else if (isNewerThanCatalog.test(partner)) {
-      conflicts.add(new Conflict(Catalog.GROUP, group, "group " + partner));
+      add(Catalog.GROUP, group, name(partner));
     }
     return null;
   }

@@ -204,7 +204,9 @@ public final class LocalControl implements NodeControl {
     // An overruled replica still writes a last checkpoint, which no backup may get. Rule H10.
     if (found.life().view().isRebuilding()) {
       return failed(
-          "No checkpoint of group " + group + ": its state is being rebuilt on this node");
+          "No checkpoint of group "
+              + labels.ofGroup(group)
+              + ": its state is being rebuilt on this node");
     }
     return found.life().view().isWaiting()
         ? found

@@ -76,6 +76,19 @@ final class MessageCutTest {
   }
 
   @Test
+  void aConflictNamesItsGroups() {
+    CatalogImage.Builder catalog = catalog(TARGET + 1, SENDER, TARGET);
+    catalog.getGroupsBuilder(0).setName("orders");
+    catalog.getGroupsBuilder(1).setName("stock");
+
+    assertEquals(
+        "[the copy of group \"stock\" lacks the execution of message 1 of group \"orders\", on"
+            + " which the copy of group \"orders\" depends]",
+        MessageCut.conflicts(catalog.build(), Map.of(SENDER, sender(1, 1), TARGET, NONE))
+            .toString());
+  }
+
+  @Test
   void anExecutedMessageMustBeSent() {
     assertEquals(List.of(SENDER), behind(sender(2, 4), target(2, 5)));
     assertEquals(List.of(Catalog.GROUP, SENDER), behind(NONE, target(0, 1)));
