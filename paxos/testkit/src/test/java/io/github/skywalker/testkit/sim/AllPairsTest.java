@@ -7,9 +7,9 @@ import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.testkit.sim.scenarios.Pairs;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Figures;
-import io.github.skywalker.testkit.sim.world.Reduction;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Seed;
+import io.github.skywalker.testkit.sim.world.Subjects;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,12 +40,7 @@ class AllPairsTest {
         new ArrayList<>(
             LongStream.range(FIRST_SEED, FIRST_SEED + CANDIDATES)
                 .mapToObj(
-                    number ->
-                        new Swarm(
-                            new Draws(number),
-                            new Seed(Scenario.MIXED, number),
-                            Reduction.NOTHING,
-                            null))
+                    number -> Subjects.swarmOf(new Draws(number), new Seed(Scenario.MIXED, number)))
                 .toList());
     Figures figures = new Figures();
 

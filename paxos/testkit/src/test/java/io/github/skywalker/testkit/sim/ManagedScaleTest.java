@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.world.Bias;
 import io.github.skywalker.testkit.sim.world.CheckpointForger;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Fabric;
@@ -123,7 +124,9 @@ class ManagedScaleTest {
             Scheduler.SECONDS,
             (command, output) -> {},
             null);
-    Swarm swarm = new Swarm(draws, new Seed(Scenario.MANAGED, 1), Reduction.NOTHING, size);
+    Swarm swarm =
+        new Swarm(
+            draws, new Seed(Scenario.MANAGED, 1), Bias.ofExperiment(true), Reduction.NOTHING, size);
     Trace trace = new Trace(scheduler, false, false);
     Judge judge = new Judge(trace);
     NetworkConditions conditions = new NetworkConditions(swarm, draws);

@@ -34,7 +34,9 @@ final class Report {
   /** The command that runs a seed again. */
   static String command(Seed seed) {
     return "mvn -pl paxos/testkit -am package -Dtest='SimulationTest#noSeed*'"
-        + seed.scenario().option()
+        + (seed.scenario().isSwarm()
+            ? ""
+            : " -Dscenario=" + seed.scenario().name().toLowerCase(Locale.ROOT))
         + " -DfirstSeed="
         + seed.number()
         + " -Dseeds=1";

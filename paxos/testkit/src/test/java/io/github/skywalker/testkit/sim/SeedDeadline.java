@@ -1,10 +1,13 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.testkit.sim.scenarios.Scenarios;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Seed;
+import io.github.skywalker.testkit.sim.world.Subjects;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -56,7 +59,7 @@ final class SeedDeadline {
       return run.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException thrown) {
       thrown.getCause().printStackTrace();
-      return SimulatedRun.Result.broken(seed, thrown.getCause());
+      return broken(seed, thrown.getCause());
     } catch (TimeoutException late) {
       overdue.add(thread);
       String stack =
@@ -71,6 +74,17 @@ final class SeedDeadline {
   }
 
   private static SimulatedRun.Result late(Seed seed, String problem) {
-    return SimulatedRun.Result.broken(seed, new TimeoutException(problem));
+    return broken(seed, new TimeoutException(problem));
+  }
+
+  /** The result of a run in which the simulator itself has thrown an exception. */
+  private static SimulatedRun.Result broken(Seed seed, Throwable fault) {
+    return new SimulatedRun.Result(
+        seed,
+        Subjects.swarmOf(new Draws(seed.number()), seed).toString(),
+        "the simulator failed: " + fault,
+        0,
+        "",
+        new TreeMap<>());
   }
 }

@@ -11,6 +11,7 @@ import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Reduction;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Seed;
+import io.github.skywalker.testkit.sim.world.Subjects;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -74,7 +75,7 @@ class SimulationTest {
     System.out.println("  " + scenario + outcome.line());
     assertEquals("", outcome.failures());
     if (seeds >= SEEDS_OF_EACH_SCENARIO) {
-      for (String figure : scenario.subjectFigures()) {
+      for (String figure : Subjects.figuresOf(scenario)) {
         long many = outcome.figures().of(figure);
         assertTrue(many / 2 >= seeds, () -> scenario + ", " + figure + ": only " + many);
       }
@@ -86,7 +87,7 @@ class SimulationTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SWARM")
   @Tag("extended")
   void eachDrawThatAScenarioNarrowsExists(Scenario scenario) {
-    TreeSet<String> narrowed = new TreeSet<>(scenario.bias().names());
+    TreeSet<String> narrowed = new TreeSet<>(Subjects.biasOf(scenario).names());
     for (long number = 1; number <= 20 && !narrowed.isEmpty(); number++) {
       narrowed.removeAll(
           Scenarios.run(new Seed(scenario, number), false, Reduction.NOTHING).draws());

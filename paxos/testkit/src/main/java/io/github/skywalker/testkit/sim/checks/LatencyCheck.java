@@ -7,6 +7,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -38,26 +39,18 @@ public final class LatencyCheck {
   /** The number of checked proposals that have no answer yet. */
   private int waiting;
 
-  public LatencyCheck(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Oracle oracle,
-      Judge judge,
-      Figures figures) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  public LatencyCheck(Script script, Agenda agenda, Oracle oracle) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.fabric = fabric;
-    this.hosts = hosts;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.oracle = oracle;
-    this.judge = judge;
-    this.figures = figures;
-    long disks = 3L * SPIKE * swarm.diskNanos;
-    long loops = 2L * HOPS * SPIKE * swarm.hopNanos;
-    this.usualNanos = disks + loops + HOPS * fabric.conditions().longestDelay();
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+    long disks = 3L * SPIKE * script.swarm.diskNanos;
+    long loops = 2L * HOPS * SPIKE * script.swarm.hopNanos;
+    this.usualNanos = disks + loops + HOPS * script.fabric.conditions().longestDelay();
   }
 
   /** Whether the proposals of this run are checked. */

@@ -8,6 +8,7 @@ import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
@@ -27,21 +28,14 @@ public final class Crashes {
   private final Figures figures;
   private final Trace trace;
 
-  Crashes(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      List<Host> hosts,
-      Oracle oracle,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  Crashes(Script script, Agenda agenda, Oracle oracle) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.hosts = hosts;
+    this.hosts = script.hosts;
     this.oracle = oracle;
-    this.figures = figures;
-    this.trace = trace;
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
   }
 
   /** Draws a duration of up to four leases, but no more than a sixth of the run. */

@@ -7,6 +7,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SilentDiskFaults;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
@@ -44,31 +45,22 @@ final class DiskFaults {
 
   private boolean diskLost;
 
-  DiskFaults(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Oracle oracle,
-      Crashes crashes,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  DiskFaults(Script script, Agenda agenda, Oracle oracle, Crashes crashes) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.fabric = fabric;
-    this.hosts = hosts;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.oracle = oracle;
     this.crashes = crashes;
-    this.figures = figures;
-    this.trace = trace;
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
     SplittableRandom random = agenda.draws().of("fragile disks");
     List<Integer> founders = new ArrayList<>();
-    for (int id = 1; id <= swarm.founders; id++) {
+    for (int id = 1; id <= script.swarm.founders; id++) {
       founders.add(id);
     }
-    while (damageable.size() < (swarm.founders - 1) / 2) {
+    while (damageable.size() < (script.swarm.founders - 1) / 2) {
       damageable.add(founders.remove(random.nextInt(founders.size())));
     }
   }

@@ -3,15 +3,14 @@ package io.github.skywalker.testkit.sim.faults;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.world.Agenda;
-import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SilentDiskFaults;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
-import io.github.skywalker.testkit.sim.world.Trace;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -36,31 +35,19 @@ public final class FaultInjector {
   private final SecondProcesses secondProcesses;
   private final WrongValues wrongValues;
 
-  public FaultInjector(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Oracle oracle,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  public FaultInjector(Script script, Agenda agenda, Oracle oracle) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.hosts = hosts;
+    this.hosts = script.hosts;
     this.oracle = oracle;
-    this.figures = figures;
-    crashes = new Crashes(swarm, scheduler, agenda, hosts, oracle, figures, trace);
-    disks =
-        new DiskFaults(swarm, scheduler, agenda, fabric, hosts, oracle, crashes, figures, trace);
-    rollbacks =
-        new Rollbacks(swarm, scheduler, agenda, fabric, hosts, oracle, crashes, figures, trace);
-    secondProcesses =
-        new SecondProcesses(
-            swarm, scheduler, agenda, fabric, hosts, crashes, fabric.judge(), figures, trace);
-    wrongValues = new WrongValues(swarm, fabric, agenda, hosts, oracle, figures);
-    links = new LinkFaults(swarm, scheduler, agenda, fabric, hosts, crashes, figures, trace);
+    this.figures = script.fabric.figures();
+    crashes = new Crashes(script, agenda, oracle);
+    disks = new DiskFaults(script, agenda, oracle, crashes);
+    rollbacks = new Rollbacks(script, agenda, oracle, crashes);
+    secondProcesses = new SecondProcesses(script, agenda, crashes);
+    wrongValues = new WrongValues(script, agenda, oracle);
+    links = new LinkFaults(script, agenda, crashes);
   }
 
   /** An action that causes one fault, mostly at the given host. */

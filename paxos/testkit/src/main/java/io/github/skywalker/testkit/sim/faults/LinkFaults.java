@@ -5,6 +5,7 @@ import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimConnection;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
@@ -26,23 +27,15 @@ final class LinkFaults {
   private final Trace trace;
   private long wandersUntil;
 
-  LinkFaults(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Crashes crashes,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  LinkFaults(Script script, Agenda agenda, Crashes crashes) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.fabric = fabric;
-    this.hosts = hosts;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.crashes = crashes;
-    this.figures = figures;
-    this.trace = trace;
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
   }
 
   /** Ends a random connection. */

@@ -10,6 +10,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
 import java.util.List;
@@ -39,26 +40,18 @@ final class Rollbacks {
   private CrashDisk copy;
   private boolean waiting;
 
-  Rollbacks(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Oracle oracle,
-      Crashes crashes,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+  Rollbacks(Script script, Agenda agenda, Oracle oracle, Crashes crashes) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.fabric = fabric;
-    this.hosts = hosts;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.oracle = oracle;
     this.crashes = crashes;
-    this.figures = figures;
-    this.trace = trace;
-    this.node = hosts.get(agenda.draws().of("who is put back").nextInt(swarm.founders));
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
+    this.node =
+        script.hosts.get(agenda.draws().of("who is put back").nextInt(script.swarm.founders));
   }
 
   /**

@@ -45,25 +45,17 @@ final class SecondProcesses {
   private CrashDisk copy;
   private Host second;
 
-  SecondProcesses(
-      Swarm swarm,
-      Scheduler scheduler,
-      Agenda agenda,
-      Fabric fabric,
-      List<Host> hosts,
-      Crashes crashes,
-      Judge judge,
-      Figures figures,
-      Trace trace) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
-    this.fabric = fabric;
-    this.hosts = hosts;
+  SecondProcesses(Script script, Agenda agenda, Crashes crashes) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.crashes = crashes;
-    this.judge = judge;
-    this.figures = figures;
-    this.trace = trace;
-    this.node = hosts.get(agenda.draws().of("who has two processes").nextInt(swarm.founders));
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
+    this.node =
+        script.hosts.get(agenda.draws().of("who has two processes").nextInt(script.swarm.founders));
   }
 
   /** Copies the directory, or starts a second process on the copy. */

@@ -12,6 +12,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimNetwork;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.HashMap;
@@ -44,19 +45,18 @@ final class WrongValues {
   /** The wrong values, by the node that receives them. */
   private final Map<Target, Value> wrong = new HashMap<>();
 
-  WrongValues(
-      Swarm swarm, Fabric fabric, Agenda agenda, List<Host> hosts, Oracle oracle, Figures figures) {
-    this.swarm = swarm;
-    this.fabric = fabric;
-    this.hosts = hosts;
+  WrongValues(Script script, Agenda agenda, Oracle oracle) {
+    this.swarm = script.swarm;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
     this.oracle = oracle;
-    this.figures = figures;
+    this.figures = script.fabric.figures();
     SplittableRandom random = agenda.draws().of("who takes other values as chosen");
-    this.outlier = hosts.get(random.nextInt(swarm.founders));
+    this.outlier = script.hosts.get(random.nextInt(script.swarm.founders));
     this.isReceiver = random.nextInt(3) == 0;
-    if (swarm.has(Fault.WRONG_VALUES) && swarm.founders >= 3) {
+    if (script.swarm.has(Fault.WRONG_VALUES) && script.swarm.founders >= 3) {
       outlier.setAside();
-      fabric.teach(this::instead);
+      script.fabric.teach(this::instead);
     }
   }
 

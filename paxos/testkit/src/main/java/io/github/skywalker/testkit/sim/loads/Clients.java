@@ -20,6 +20,7 @@ import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.time.Duration;
@@ -51,24 +52,22 @@ public final class Clients {
   private final HostedMachines hosted;
 
   public Clients(
-      Swarm swarm,
+      Script script,
       Agenda agenda,
-      List<Host> hosts,
       Oracle oracle,
       Operations operations,
       ResultChecker results,
-      Figures figures,
       LatencyCheck latencyCheck,
       HostedMachines hosted) {
     this.hosted = hosted;
     this.latencyCheck = latencyCheck;
-    this.swarm = swarm;
+    this.swarm = script.swarm;
     this.agenda = agenda;
-    this.hosts = hosts;
+    this.hosts = script.hosts;
     this.oracle = oracle;
     this.operations = operations;
     this.results = results;
-    this.figures = figures;
+    this.figures = script.fabric.figures();
   }
 
   public void begin() {

@@ -10,6 +10,7 @@ import io.github.skywalker.testkit.sim.world.Exclusions;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.ArrayList;
@@ -37,25 +38,21 @@ public final class Operator {
   private int next;
 
   public Operator(
-      Swarm swarm,
-      Scheduler scheduler,
+      Script script,
       Agenda agenda,
-      List<Host> hosts,
       Oracle oracle,
       BiFunction<SimProcess, Integer, GroupOptions> options,
-      Exclusions exclusions,
-      Judge judge,
-      Figures figures) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
+      Exclusions exclusions) {
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
     this.agenda = agenda;
-    this.hosts = hosts;
+    this.hosts = script.hosts;
     this.oracle = oracle;
     this.options = options;
     this.exclusions = exclusions;
-    this.judge = judge;
-    this.figures = figures;
-    this.next = swarm.groups;
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+    this.next = script.swarm.groups;
   }
 
   public void begin() {

@@ -17,6 +17,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
@@ -63,31 +64,25 @@ final class LivenessPhase {
   private String missing = "everything";
 
   LivenessPhase(
-      Swarm swarm,
-      Scheduler scheduler,
-      Fabric fabric,
+      Script script,
       SplittableRandom random,
-      List<Host> hosts,
       Oracle oracle,
       Operations operations,
       Machines machines,
       Clients clients,
-      Judge judge,
-      Figures figures,
-      Trace trace,
       Runnable step) {
-    this.swarm = swarm;
-    this.scheduler = scheduler;
-    this.fabric = fabric;
+    this.swarm = script.swarm;
+    this.scheduler = script.fabric.scheduler();
+    this.fabric = script.fabric;
     this.random = random;
-    this.hosts = hosts;
+    this.hosts = script.hosts;
     this.oracle = oracle;
     this.operations = operations;
     this.machines = machines;
     this.clients = clients;
-    this.judge = judge;
-    this.figures = figures;
-    this.trace = trace;
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+    this.trace = script.fabric.trace();
     this.step = step;
   }
 

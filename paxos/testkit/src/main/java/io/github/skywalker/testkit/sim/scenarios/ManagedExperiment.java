@@ -43,7 +43,7 @@ final class ManagedExperiment {
     options = stage.options();
     managed = new ManagedHosts(script);
     clients = new RoutedClients(script, agenda, hosted);
-    operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    operator = new CatalogOperator(script, agenda, oracle, managed);
     convergence = new Convergence(script, oracle, managed, operator, clients);
   }
 

@@ -67,24 +67,11 @@ final class RandomRun {
     runOptions = stage.options();
     step = stage.step();
     hosted = stage.hosted();
-    LatencyCheck latencyCheck =
-        new LatencyCheck(swarm, scheduler, agenda, fabric, hosts, oracle, judge, figures);
+    LatencyCheck latencyCheck = new LatencyCheck(script, agenda, oracle);
     ResultChecker results =
         new ResultChecker(judge, oracle, figures, fabric.trace(), machines, hosted);
-    clients =
-        new Clients(
-            swarm, agenda, hosts, oracle, operations, results, figures, latencyCheck, hosted);
-    operator =
-        new Operator(
-            swarm,
-            scheduler,
-            agenda,
-            hosts,
-            oracle,
-            this::group,
-            fabric.exclusions(),
-            judge,
-            figures);
+    clients = new Clients(script, agenda, oracle, operations, results, latencyCheck, hosted);
+    operator = new Operator(script, agenda, oracle, this::group, fabric.exclusions());
   }
 
   static ScenarioScript scriptOn(Stage stage) {
@@ -110,20 +97,7 @@ final class RandomRun {
     agenda.stop();
     faults.end();
     if (!judge.hasFailed()) {
-      new LivenessPhase(
-              swarm,
-              scheduler,
-              fabric,
-              draws.of("settling"),
-              hosts,
-              oracle,
-              operations,
-              machines,
-              clients,
-              judge,
-              figures,
-              fabric.trace(),
-              step)
+      new LivenessPhase(script, draws.of("settling"), oracle, operations, machines, clients, step)
           .run(
               () -> deployment == null ? null : deployment.missing(),
               core -> new ServiceCheck(script).checkReadiness(core));

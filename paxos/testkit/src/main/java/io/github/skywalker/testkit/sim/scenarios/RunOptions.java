@@ -5,7 +5,6 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.testkit.sim.checks.RightStates;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -41,7 +40,7 @@ final class RunOptions {
 
         @Override
         public void statesDiffer(int group, long instance, Set<Integer> nodes) {
-          figures.count(RightStates.DIFFERENCES);
+          figures.count(Figures.DIFFERENCES);
           if (swarm.seed.scenario() == Scenario.REBUILDS
               || swarm.seed.scenario() == Scenario.BUGS
               || swarm.has(Feature.DISPUTES)

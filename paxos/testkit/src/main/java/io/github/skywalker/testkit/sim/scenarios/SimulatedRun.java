@@ -11,6 +11,7 @@ import io.github.skywalker.testkit.sim.checks.SecondRun;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
 import io.github.skywalker.testkit.sim.loads.Questions;
 import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Bias;
 import io.github.skywalker.testkit.sim.world.CheckpointForger;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Fabric;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -53,19 +53,7 @@ public final class SimulatedRun {
       String failure,
       long hash,
       String timelines,
-      SortedMap<String, Long> figures) {
-
-    /** The result of a run in which the simulator itself has thrown an exception. */
-    public static Result broken(Seed seed, Throwable fault) {
-      return new Result(
-          seed,
-          new Swarm(new Draws(seed.number()), seed, Reduction.NOTHING, null).toString(),
-          "the simulator failed: " + fault,
-          0,
-          "",
-          new TreeMap<>());
-    }
-  }
+      SortedMap<String, Long> figures) {}
 
   private final Swarm swarm;
   private final Scheduler scheduler = new Scheduler();
@@ -85,12 +73,13 @@ public final class SimulatedRun {
 
   private SimulatedRun(
       Seed seed,
+      Bias bias,
       boolean keepsLines,
       Reduction reduction,
       Experiment experiment,
       Function<Stage, ScenarioScript> scripts) {
     draws = new Draws(seed.number());
-    swarm = new Swarm(draws, seed, reduction, experiment);
+    swarm = new Swarm(draws, seed, bias, reduction, experiment);
     agenda = new Agenda(scheduler, draws, reduction);
     Machines machines = new Machines(swarm, draws);
     trace = new Trace(scheduler, keepsLines, experiment != null);
@@ -115,8 +104,7 @@ public final class SimulatedRun {
     if (!seed.scenario().isScripted() && !seed.scenario().isManaged()) {
       hosts.forEach(oracle::watchDisk);
     }
-    FaultInjector faults =
-        new FaultInjector(swarm, scheduler, agenda, fabric, hosts, oracle, figures, trace);
+    FaultInjector faults = new FaultInjector(script, agenda, oracle);
     scenario =
         scripts.apply(
             new Stage(
@@ -130,8 +118,12 @@ public final class SimulatedRun {
    * @param scripts creates the script for the scenario of the seed
    */
   static SimulatedRun play(
-      Seed seed, boolean keepsLines, Reduction reduction, Function<Stage, ScenarioScript> scripts) {
-    SimulatedRun simulation = new SimulatedRun(seed, keepsLines, reduction, null, scripts);
+      Seed seed,
+      Bias bias,
+      boolean keepsLines,
+      Reduction reduction,
+      Function<Stage, ScenarioScript> scripts) {
+    SimulatedRun simulation = new SimulatedRun(seed, bias, keepsLines, reduction, null, scripts);
     simulation.play();
     return simulation;
   }
@@ -142,7 +134,8 @@ public final class SimulatedRun {
       Experiment experiment,
       Reduction reduction,
       Function<Stage, ScenarioScript> scripts) {
-    SimulatedRun simulation = new SimulatedRun(seed, false, reduction, experiment, scripts);
+    Bias bias = Bias.ofExperiment(seed.scenario().isManaged());
+    SimulatedRun simulation = new SimulatedRun(seed, bias, false, reduction, experiment, scripts);
     try (HostedMachines hosted = simulation.hosted) {
       simulation.play();
       hosted.count(simulation.figures);

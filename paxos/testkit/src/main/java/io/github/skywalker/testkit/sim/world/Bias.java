@@ -102,4 +102,64 @@ public final class Bias {
         ? Math.min(bound - 1, (int) (bound * share(what, random)))
         : random.nextInt(bound);
   }
+
+  /** The random draws of an {@link Experiment}. */
+  public static Bias ofExperiment(boolean isManaged) {
+    // A routed proposal needs several round trips before its deadline.
+    return isManaged
+        ? forUsers(managed()).no("long ways").part("timeout", 0.8, 1)
+        : forUsers(small());
+  }
+
+  private static Bias forUsers(Bias cluster) {
+    return cluster
+        .always(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.PAUSES)
+        .always(Fault.PARTITIONS, Fault.WANDERING_CUTS, Fault.SLOW_DISKS)
+        .always(Fault.SLOW_MACHINES)
+        .part("lease", 0.5, 0.6)
+        .part("writes that attract a crash", 1, 1)
+        .no("no forwarding")
+        .no("few pending")
+        .no("few pending bytes")
+        .no("small values")
+        .no("no checkpoints")
+        .part("distance", 0, 0.5)
+        .part("kept checkpoints", 0, 0)
+        .no("kept instances")
+        .part("fill", 0, 0)
+        .part("window", 0, 0.5)
+        .part("reads", 1, 1);
+  }
+
+  /** The bias that all scenarios except {@link Scenario#SWARM} share. */
+  static Bias small() {
+    return new Bias()
+        .part("cluster", 0, 0.4)
+        .no("many groups")
+        .part("few", 0, 0)
+        .no("groups come")
+        .no("fast failover")
+        .no("machines")
+        .no("durable machines")
+        .no("masters")
+        .part("lease", 0, 0.3)
+        .part("retry", 0, 0.5)
+        .part("election", 0, 0.4)
+        .part("disk", 0, 0.5);
+  }
+
+  static Bias managed() {
+    return small()
+        .always(Fault.CHANGES)
+        .part("cluster", 0, 0.5)
+        .yes("many groups")
+        .without("few")
+        .yes("fast failover")
+        .no("a node without fast failover")
+        .no("no forwarding")
+        .part("lease", 0.45, 0.65)
+        .part("load", 0, 0.6)
+        .part("fill", 0, 0.2)
+        .part("writes that attract a crash", 0.4, 1);
+  }
 }

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 /** Counts the events of a run by name. The figures of several runs can be added. */
 public final class Figures {
 
+  /** The figure that counts the reports of different digests. */
+  public static final String DIFFERENCES = "differences of digests";
+
   private final TreeMap<String, Long> counts = new TreeMap<>();
 
   public void count(String what) {

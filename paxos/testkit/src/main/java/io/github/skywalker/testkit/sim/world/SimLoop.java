@@ -33,10 +33,6 @@ final class SimLoop implements RunLoop {
     this.delay = delay;
   }
 
-  String name() {
-    return name;
-  }
-
   @Override
   public void execute(Runnable task) {
     if (closing && !running) {

@@ -124,10 +124,6 @@ public final class SimNetwork implements Network {
     return HexFormat.of().formatHex(dataId);
   }
 
-  int boot() {
-    return boot;
-  }
-
   SimProcess process() {
     return process;
   }

@@ -141,11 +141,11 @@ public final class Swarm {
   public final int pieceBytes;
   public final long catchUpBytesPerSecond;
 
-  public Swarm(Draws draws, Seed seed, Reduction reduction, Experiment experiment) {
+  public Swarm(Draws draws, Seed seed, Bias bias, Reduction reduction, Experiment experiment) {
     this.draws = draws;
     this.experiment = experiment;
     this.seed = seed;
-    this.bias = experiment == null ? seed.scenario().bias() : seed.scenario().biasOfExperiment();
+    this.bias = bias;
     features.addAll(seed.scenario().features(draws));
     int dice = below("cluster", 10);
     int drawnFounders = dice < 4 ? 3 : dice < 7 ? 5 : new int[] {1, 2, 4, 7}[below("odd", 4)];

@@ -14,11 +14,11 @@ import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.NetworkConditions;
-import io.github.skywalker.testkit.sim.world.Reduction;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Seed;
 import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Subjects;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import io.github.skywalker.testkit.sim.world.Trace;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ public final class ClockJumpsRun {
 
   public ClockJumpsRun(long number) {
     Draws draws = new Draws(number);
-    swarm = new Swarm(draws, new Seed(Scenario.FORKS, number), Reduction.NOTHING, null);
+    swarm = Subjects.swarmOf(draws, new Seed(Scenario.FORKS, number));
     NetworkConditions conditions = new NetworkConditions(swarm, draws);
     CheckpointForger forger = new CheckpointForger(conditions, draws.of("forged names"), figures);
     Fabric fabric = new Fabric(scheduler, conditions, trace, figures, judge, forger);

@@ -17,7 +17,7 @@ import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.TransferMachine;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
-import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.BusyOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.loads.Subscribers;
 import io.github.skywalker.testkit.sim.world.Agenda;
@@ -84,7 +84,7 @@ final class FeedsRun {
   private final Oracle oracle;
   private final FaultInjector faults;
   private final ManagedHosts managed;
-  private final CatalogOperator operator;
+  private final BusyOperator operator;
   private final RoutedClients clients;
   private final FeedOptions options;
   private final Bookings bookings;
@@ -102,7 +102,7 @@ final class FeedsRun {
       Oracle oracle,
       FaultInjector faults,
       ManagedHosts managed,
-      CatalogOperator operator,
+      BusyOperator operator,
       RoutedClients clients) {
     this.script = script;
     this.agenda = agenda;

@@ -8,7 +8,7 @@ import io.github.skywalker.testkit.sim.checks.CountingMachine;
 import io.github.skywalker.testkit.sim.checks.Evenness;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
-import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.BusyOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
@@ -74,7 +74,7 @@ final class ManagedRun {
   private final FaultInjector faults;
   private final ManagedHosts managed;
   private final RoutedClients clients;
-  private final CatalogOperator operator;
+  private final BusyOperator operator;
   private final Convergence convergence;
   private final Oracle oracle;
 
@@ -98,7 +98,7 @@ final class ManagedRun {
     this.oracle = oracle;
     this.managed = new ManagedHosts(script);
     this.clients = new RoutedClients(script, agenda, null);
-    this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    this.operator = new BusyOperator(script, agenda, oracle, faults.crashes(), managed);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
     this.feeds =
         swarm.seed.scenario() == Scenario.FEEDS

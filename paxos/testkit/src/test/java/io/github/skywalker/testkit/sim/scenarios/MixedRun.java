@@ -9,7 +9,7 @@ import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
-import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.BusyOperator;
 import io.github.skywalker.testkit.sim.loads.DisputeOperator;
 import io.github.skywalker.testkit.sim.loads.MixedMachine;
 import io.github.skywalker.testkit.sim.loads.ReleaseOperator;
@@ -78,7 +78,7 @@ final class MixedRun {
   private final ManagedHosts managed;
   private final ReleasedMachines releases;
   private final RoutedClients clients;
-  private final CatalogOperator operator;
+  private final BusyOperator operator;
   private final ReleaseOperator releaseOperator;
   private final DisputeOperator disputes;
   private final SpecialRequests requests;
@@ -107,7 +107,7 @@ final class MixedRun {
     this.managed = new ManagedHosts(script);
     this.releases = new ReleasedMachines(script, oracle);
     this.clients = new RoutedClients(script, agenda, null, this::proposed);
-    this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    this.operator = new BusyOperator(script, agenda, oracle, faults.crashes(), managed);
     this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
     this.divergences = new Divergences(script);
     this.disputes = new DisputeOperator(script, agenda, divergences);

@@ -11,6 +11,7 @@ import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Seed;
 import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Subjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -51,7 +52,11 @@ public final class Scenarios {
   /** Runs a seed without the parts that a reduction leaves out. */
   public static SimulatedRun run(Seed seed, boolean keepsLines, Reduction reduction) {
     return SimulatedRun.play(
-        seed, keepsLines, reduction, stage -> new Scenarios(stage).scriptOf(seed.scenario()));
+        seed,
+        Subjects.biasOf(seed.scenario()),
+        keepsLines,
+        reduction,
+        stage -> new Scenarios(stage).scriptOf(seed.scenario()));
   }
 
   /** Runs a seed, which must fail, and returns a shrinker for it. */

@@ -4,6 +4,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine.Bug;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine.State;
+import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.io.IOException;
@@ -37,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RightStates {
-
-  /** The figure that counts the reports of different digests. */
-  public static final String DIFFERENCES = "differences of digests";
 
   private final Script script;
   private final boolean areStored;
@@ -93,7 +91,7 @@ public final class RightStates {
 
   /** Forgets the signs of earlier faults. All states must be right. */
   public void reset() {
-    earlierDifferences = script.fabric.figures().of(DIFFERENCES);
+    earlierDifferences = script.fabric.figures().of(Figures.DIFFERENCES);
     hasWrongState = false;
     thrownAt.clear();
     mayPass.clear();
@@ -209,7 +207,8 @@ public final class RightStates {
 
   /** Whether digests have differed, or a replica waits at a command. */
   public boolean hasSign() {
-    return !thrownAt.isEmpty() || script.fabric.figures().of(DIFFERENCES) > earlierDifferences;
+    return !thrownAt.isEmpty()
+        || script.fabric.figures().of(Figures.DIFFERENCES) > earlierDifferences;
   }
 
   /** Whether the last copy is gone. */
