@@ -46,12 +46,12 @@ class Jobs {
   @Autowired Exclusive exclusive;
   @Autowired JdbcTemplate database;
 
-  @Value("${instance}")
-  String instance;
+  @Value("${worker}")
+  String worker;
 
   @Scheduled(cron = "* * * * * *")
   void poll() throws Exception {
-    Path order = Path.of("order-" + instance);
+    Path order = Path.of("order-" + worker);
     String[] words = (Files.exists(order) ? Files.readString(order) : "").split(" ", -1);
     if (words.length < 2 || begun.contains(words[1])) {
       return;
@@ -79,13 +79,13 @@ class Jobs {
     if (!begun.add(name)) {
       return false;
     }
-    Files.writeString(Path.of(name), instance + " begins\n", APPEND);
+    Files.writeString(Path.of(name), worker + " begins\n", APPEND);
     while (!Files.exists(Path.of(name + ".end"))) {
       Thread.sleep(20);
     }
     database.execute("select 1");
-    coordination.map().put(name, instance).join();
-    Files.writeString(Path.of(name), instance + " ends\n", APPEND);
+    coordination.map().put(name, worker).join();
+    Files.writeString(Path.of(name), worker + " ends\n", APPEND);
     return true;
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three instances, each with another kind of scheduler, from their first start to their stop. */
+/** Three workers, each with another kind of scheduler, from their first start to their stop. */
 class ApplicationTest {
   private static final String JDK = System.getProperty("java.home");
 
@@ -32,16 +32,16 @@ class ApplicationTest {
 
   private final List<String> addresses =
       Stream.generate(() -> "127.0.0.1:" + FreePorts.find()).limit(3).toList();
-  private final List<Instance> all = new ArrayList<>();
+  private final List<Worker> all = new ArrayList<>();
 
   @AfterEach
   void kill() throws InterruptedException {
-    for (Instance instance : all) {
-      instance.kill();
+    for (Worker worker : all) {
+      worker.kill();
     }
   }
 
-  private Instance node(String name, String jdk, String... properties) {
+  private Worker node(String name, String jdk, String... properties) {
     Jvm jvm =
         Jvm.of(
             Application.class,
@@ -49,34 +49,34 @@ class ApplicationTest {
             "--skywalker.address=" + addresses.get(all.size()),
             "--skywalker.data-directory=data-" + name,
             "--skywalker.coordination.lease=10m"); // Only a hand-over gives a successor in time.
-    Instance instance = new Instance(name, directory, jdk, jvm.arguments(List.of(properties)));
-    all.add(instance);
-    return instance;
+    Worker worker = new Worker(name, directory, jdk, jvm.arguments(List.of(properties)));
+    all.add(worker);
+    return worker;
   }
 
   @Test
   void theStarterChangesNoAnswerAndNoShutdownLetsJobsOverlap() throws Exception {
     Map<String, String> expected = answersWithoutStarter();
-    Instance pooled = node("pooled", JDK);
-    Instance awaiting =
+    Worker pooled = node("pooled", JDK);
+    Worker awaiting =
         node(
             "awaiting",
             JDK,
             "--spring.task.scheduling.shutdown.await-termination=true",
             "--spring.task.scheduling.shutdown.await-termination-period=1m");
-    Instance virtual =
+    Worker virtual =
         node("virtual", System.getProperty("newer.jdk"), "--spring.threads.virtual.enabled=true");
 
-    for (Instance instance : all) {
-      instance.start();
+    for (Worker worker : all) {
+      worker.start();
     }
-    for (Instance instance : all) {
-      instance.awaitUp("readiness");
-      instance.awaitUp("skywalker");
-      instance.awaitUp("skywalkerLiveness");
-      assertEquals(expected, answersOf(instance), instance.name);
+    for (Worker worker : all) {
+      worker.awaitUp("readiness");
+      worker.awaitUp("skywalker");
+      worker.awaitUp("skywalkerLiveness");
+      assertEquals(expected, answersOf(worker), worker.name);
       String meter =
-          instance.get(instance.management, "/actuator/metrics/skywalker.groups.broken", true);
+          worker.get(worker.management, "/actuator/metrics/skywalker.groups.broken", true);
       assertTrue(meter.startsWith("200"), meter);
     }
 
@@ -86,11 +86,11 @@ class ApplicationTest {
     restartDuringJob(awaiting, virtual, "election");
     stopDuringJob(pooled, awaiting, "shedlock");
 
-    all.forEach(Instance::stop);
+    all.forEach(Worker::stop);
     List<String> warnings = new ArrayList<>();
-    for (Instance instance : all) {
-      instance.awaitExit();
-      warnings.addAll(instance.lines(" (WARN|ERROR) |(Managed|Node)Options"));
+    for (Worker worker : all) {
+      worker.awaitExit();
+      warnings.addAll(worker.lines(" (WARN|ERROR) |(Managed|Node)Options"));
     }
 
     pooled.start(); // Without a majority.
@@ -101,19 +101,19 @@ class ApplicationTest {
 
   @Test
   void aStartWithTheCodeOfAotProcessingHasTheIndicatorsAndKeepsItsRole() throws Exception {
-    Instance node = processed("node", "--skywalker.client=false");
+    Worker node = processed("node", "--skywalker.client=false");
     node.start();
     node.awaitUp("readinessState");
     assertEquals("503 {\"status\":\"OUT_OF_SERVICE\"}", node.get(node.web, "/readyz", false));
     node.awaitUp("skywalkerLiveness");
 
-    Instance client = processed("client", "--skywalker.client=true");
+    Worker client = processed("client", "--skywalker.client=true");
     client.start();
     client.awaitExit();
     assertFalse(client.lines("AOT processing has built this application as a node").isEmpty());
   }
 
-  private Instance processed(String name, String property) {
+  private Worker processed(String name, String property) {
     Jvm jvm =
         Jvm.of(
                 Application.class,
@@ -122,9 +122,9 @@ class ApplicationTest {
                 "--skywalker.data-directory=data-" + name,
                 property)
             .options("-Dspring.aot.enabled=true");
-    Instance instance = new Instance(name, directory, JDK, jvm);
-    all.add(instance);
-    return instance;
+    Worker worker = new Worker(name, directory, JDK, jvm);
+    all.add(worker);
+    return worker;
   }
 
   private Map<String, String> answersWithoutStarter() throws Exception {
@@ -132,8 +132,8 @@ class ApplicationTest {
         Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator, -1))
             .filter(entry -> !new File(entry).getName().startsWith("skywalker-"))
             .collect(Collectors.joining(File.pathSeparator));
-    Instance plain =
-        new Instance("plain", directory, JDK, Jvm.of(Application.class).classPath(classPath));
+    Worker plain =
+        new Worker("plain", directory, JDK, Jvm.of(Application.class).classPath(classPath));
     try {
       plain.start();
       plain.awaitUp("readiness");
@@ -146,9 +146,9 @@ class ApplicationTest {
     }
   }
 
-  private static Map<String, String> answersOf(Instance instance) throws IOException {
+  private static Map<String, String> answersOf(Worker worker) throws IOException {
     Map<String, String> answers = new TreeMap<>();
-    answers.put("health", instance.get(instance.management, "/actuator/health", false));
+    answers.put("health", worker.get(worker.management, "/actuator/health", false));
     for (String path :
         List.of(
             "/hello",
@@ -159,23 +159,22 @@ class ApplicationTest {
             "/actuator/health/db",
             "/actuator/health/readiness",
             "/actuator/health/liveness")) {
-      int port = path.startsWith("/actuator") ? instance.management : instance.web;
-      answers.put(path, instance.get(port, path, false));
-      answers.put(path + " with the password", instance.get(port, path, true));
+      int port = path.startsWith("/actuator") ? worker.management : worker.web;
+      answers.put(path, worker.get(port, path, false));
+      answers.put(path + " with the password", worker.get(port, path, true));
     }
     answers.replaceAll(
         (path, answer) -> answer.replaceAll("\"(timestamp|requestId)\":\"[^\"]*\"", ""));
     return answers;
   }
 
-  private void restartDuringJob(Instance leaving, Instance next, String protection)
-      throws Exception {
+  private void restartDuringJob(Worker leaving, Worker next, String protection) throws Exception {
     stopDuringJob(leaving, next, protection);
     leaving.start();
     leaving.awaitUp("readiness");
   }
 
-  private void stopDuringJob(Instance leaving, Instance next, String protection) throws Exception {
+  private void stopDuringJob(Worker leaving, Worker next, String protection) throws Exception {
     String job = leaving.name + "-" + protection;
     Path steps = Files.createFile(directory.resolve(job));
     List<String> expected =
@@ -189,7 +188,7 @@ class ApplicationTest {
     order(next, protection + " " + job);
 
     leaving.stop();
-    // That outlasts the shutdown of the web servers, and some attempts of the next instance.
+    // That outlasts the shutdown of the web servers, and some attempts of the next worker.
     Await.slowly(20, job)
         .during(Duration.ofSeconds(8))
         .until(() -> Files.readAllLines(steps), expected.subList(0, 1)::equals);
@@ -201,7 +200,7 @@ class ApplicationTest {
     order(next, "");
   }
 
-  private void order(Instance instance, String text) throws IOException {
-    Files.writeString(directory.resolve("order-" + instance.name), text);
+  private void order(Worker worker, String text) throws IOException {
+    Files.writeString(directory.resolve("order-" + worker.name), text);
   }
 }

@@ -50,8 +50,8 @@ import org.springframework.context.annotation.Configuration;
       "skywalker.may-found=false",
       "skywalker.replicas=3",
       "skywalker.groups.greetings=echo",
-      Instances.EXPOSE_HEALTH,
-      Instances.JMX
+      Applications.EXPOSE_HEALTH,
+      Applications.JMX
     })
 class AloneTest {
 
@@ -104,9 +104,9 @@ class AloneTest {
 
   @Test
   void theProbesAndTheMetricsIncludeTheNode() {
-    Instances.awaitReadiness(application, Status.UP);
-    assertEquals(Status.UP, Instances.health(application, "readiness", "skywalker"));
-    assertEquals(Status.UP, Instances.health(application, "liveness", "skywalkerLiveness"));
+    Applications.awaitReadiness(application, Status.UP);
+    assertEquals(Status.UP, Applications.health(application, "readiness", "skywalker"));
+    assertEquals(Status.UP, Applications.health(application, "liveness", "skywalkerLiveness"));
     assertNotNull(application.getBean(MeterRegistry.class).find("skywalker.groups.broken").meter());
   }
 

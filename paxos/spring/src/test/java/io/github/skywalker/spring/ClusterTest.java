@@ -1,7 +1,7 @@
 package io.github.skywalker.spring;
 
-import static io.github.skywalker.spring.Instances.awaitReadiness;
-import static io.github.skywalker.spring.Instances.health;
+import static io.github.skywalker.spring.Applications.awaitReadiness;
+import static io.github.skywalker.spring.Applications.health;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -45,23 +45,23 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Three instances that are nodes, and one that is a client. */
+/** Three applications that are nodes, and one that is a client. */
 @Tag("extended")
 @Tag("real-time")
 class ClusterTest {
   @TempDir Path directory;
 
   private final List<ConfigurableApplicationContext> nodes = new ArrayList<>();
-  private Instances instances;
+  private Applications applications;
 
   @BeforeEach
   void prepare() {
-    instances = new Instances(directory);
+    applications = new Applications(directory);
   }
 
   @AfterEach
   void close() throws InterruptedException {
-    instances.close();
+    applications.close();
   }
 
   /** A job that has its lock until the test ends it. */
@@ -102,8 +102,8 @@ class ClusterTest {
     }
   }
 
-  private static Optional<SimpleLock> lockOfJob(ApplicationContext instance) {
-    return instance
+  private static Optional<SimpleLock> lockOfJob(ApplicationContext application) {
+    return application
         .getBean(LockProvider.class)
         .lock(new LockConfiguration(Instant.now(), "job", ofMinutes(30), ZERO));
   }
@@ -111,12 +111,12 @@ class ClusterTest {
   @Test
   void aShutdownWaitsForRunningJobsAndThenHandsOver() throws Exception {
     String[] more = {"skywalker.max-clients=1", "skywalker.coordination.lease=10m"};
-    nodes.add(instances.start(instances.ofNode(0, more)));
-    nodes.add(instances.start(instances.ofNode(1, more)));
+    nodes.add(applications.start(applications.ofNode(0, more)));
+    nodes.add(applications.start(applications.ofNode(1, more)));
     ConfigurableApplicationContext leaving =
-        instances.start(instances.ofNode(2, more), SlowJob.class);
+        applications.start(applications.ofNode(2, more), SlowJob.class);
     ConfigurableApplicationContext client =
-        instances.start(List.of(instances.join(), "skywalker.client=true"));
+        applications.start(List.of(applications.join(), "skywalker.client=true"));
     awaitReadiness(leaving, Status.UP);
     awaitReadiness(client, Status.UP);
     assertEquals(0, client.getBeanNamesForType(Node.class).length);
@@ -149,23 +149,24 @@ class ClusterTest {
   }
 
   @Test
-  void instancesAreReadyOnlyWithAFoundedClusterAndItsMajority() throws Exception {
-    String admin = Instances.freeAddress();
+  void applicationsAreReadyOnlyWithAFoundedClusterAndItsMajority() throws Exception {
+    String admin = Applications.freeAddress();
     String[] more = {
       "skywalker.may-found=false", "skywalker.max-clients=1", "skywalker.coordination.lease=4s"
     };
     for (int place = 0; place < 3; place++) {
-      List<String> properties = new ArrayList<>(instances.ofNode(place, more));
+      List<String> properties = new ArrayList<>(applications.ofNode(place, more));
       if (place == 0) {
         properties.add("skywalker.admin.address=" + admin);
       } else if (place == 2) {
         properties.add("management.endpoint.health.group.readiness.include=readinessState");
       }
-      nodes.add(instances.start(properties));
+      nodes.add(applications.start(properties));
     }
     ConfigurableApplicationContext client =
-        instances.start(
-            List.of(instances.join(), "skywalker.client=true", "skywalker.coordination.lease=4s"));
+        applications.start(
+            List.of(
+                applications.join(), "skywalker.client=true", "skywalker.coordination.lease=4s"));
     ConfigurableApplicationContext node = nodes.get(0);
     assertEquals(Status.OUT_OF_SERVICE, health(node, "readiness"));
     assertEquals(Status.OUT_OF_SERVICE, health(client, "readiness"));
@@ -199,7 +200,7 @@ class ClusterTest {
     assertEquals(Status.UP, health(node, "liveness"));
     assertThrows(LockException.class, () -> lockOfJob(node));
 
-    instances.start(instances.ofNode(1, more));
+    applications.start(applications.ofNode(1, more));
     awaitReadiness(client, Status.UP);
     Await.slowly(60, "the lock that no job has")
         .ignoreException(LockException.class)

@@ -41,16 +41,16 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 class LifecycleTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private Instances instances;
+  private Applications applications;
 
   @BeforeEach
   void prepare(@TempDir Path directory) {
-    instances = new Instances(directory);
+    applications = new Applications(directory);
   }
 
   @AfterEach
   void close() throws InterruptedException {
-    instances.close();
+    applications.close();
   }
 
   static class Second {
@@ -70,7 +70,7 @@ class LifecycleTest {
 
   @Test
   void aPrimaryCoordinationOfTheApplicationHasPrecedence() {
-    ConfigurableApplicationContext context = instances.start(List.of(), Preferred.class);
+    ConfigurableApplicationContext context = applications.start(List.of(), Preferred.class);
     assertSame(context.getBean("preferred"), context.getBean(Coordination.class));
   }
 
@@ -78,7 +78,7 @@ class LifecycleTest {
   @ValueSource(strings = {"skywalkerCoordination", "second"})
   void aStoppedContextLeadsNothingUntilItStartsAgain(String bean) throws Exception {
     ConfigurableApplicationContext context =
-        instances.start(
+        applications.start(
             List.of("spring.main.lazy-initialization=" + bean.equals("second")), Second.class);
     assertSame(context.getBean("skywalkerCoordination"), context.getBean(Coordination.class));
     Coordination coordination = context.getBean(bean, Coordination.class);
@@ -132,7 +132,7 @@ class LifecycleTest {
 
   @Test
   void aJobKeepsItsTermOnASchedulerThatIsNoBean() throws Exception {
-    ConfigurableApplicationContext context = instances.start(List.of(), OwnScheduler.class);
+    ConfigurableApplicationContext context = applications.start(List.of(), OwnScheduler.class);
     Job job = context.getBean(Job.class);
     assertTrue(job.running.await(30, SECONDS));
     assertTermLastsUntil(job.end::countDown, job.candidacy, context);
@@ -150,7 +150,7 @@ class LifecycleTest {
   @ValueSource(strings = {"own", "applicationTaskExecutor"})
   void aJobThatWasPassedToAnExecutorKeepsTheTerm(String bean) throws Exception {
     ConfigurableApplicationContext context =
-        instances.start(
+        applications.start(
             List.of("spring.threads.virtual.enabled=true", "spring.task.execution.mode=force"),
             OwnExecutor.class);
     Candidacy candidacy = context.getBean(Coordination.class).campaign("reports");
@@ -184,11 +184,11 @@ class LifecycleTest {
 
   @Test
   void aJobKeepsItsTermForAsLongAsTheSchedulerWaitsForIt() throws Exception {
-    Coordination other = instances.start(instances.ofNode(0)).getBean(Coordination.class);
-    instances.start(instances.ofNode(1));
+    Coordination other = applications.start(applications.ofNode(0)).getBean(Coordination.class);
+    applications.start(applications.ofNode(1));
     ConfigurableApplicationContext leaving =
-        instances.start(
-            instances.ofNode(
+        applications.start(
+            applications.ofNode(
                 2,
                 "skywalker.coordination.lease=3s",
                 "spring.lifecycle.timeout-per-shutdown-phase=100ms",

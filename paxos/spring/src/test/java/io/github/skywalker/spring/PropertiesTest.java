@@ -38,20 +38,20 @@ import org.springframework.context.ConfigurableApplicationContext;
 class PropertiesTest {
   @TempDir Path directory;
 
-  private Instances instances;
+  private Applications applications;
 
   @BeforeEach
   void prepare() {
-    instances = new Instances(directory);
+    applications = new Applications(directory);
   }
 
   @AfterEach
   void close() throws InterruptedException {
-    instances.close();
+    applications.close();
   }
 
   private void assertRefused(List<String> properties, String name, String reason) {
-    Throwable refusal = assertThrows(RuntimeException.class, () -> instances.start(properties));
+    Throwable refusal = assertThrows(RuntimeException.class, () -> applications.start(properties));
     String messages =
         Stream.iterate(refusal, Objects::nonNull, Throwable::getCause)
             .map(Throwable::getMessage)
@@ -90,26 +90,26 @@ class PropertiesTest {
           """)
   void aWrongPropertyIsNamed(String property, String name, String reason) {
     assertRefused(
-        instances.ofNode(0, "skywalker.coordination.lease=100ms", property), name, reason);
+        applications.ofNode(0, "skywalker.coordination.lease=100ms", property), name, reason);
   }
 
   @Test
   void aNodeNeedsItsAddressAndItsDirectory() {
     assertRefused(
-        List.of(instances.join(), "skywalker.address=" + instances.addresses.get(0)),
+        List.of(applications.join(), "skywalker.address=" + applications.addresses.get(0)),
         "skywalker.data-directory",
         "missing");
     assertRefused(
-        List.of(instances.join(), "skywalker.data-directory=" + directory),
+        List.of(applications.join(), "skywalker.data-directory=" + directory),
         "skywalker.address",
         "missing");
   }
 
   @Test
   void aDirectoryInUseIsNamed() {
-    instances.start(instances.ofNode(0, "skywalker.coordination.lease=100ms"));
+    applications.start(applications.ofNode(0, "skywalker.coordination.lease=100ms"));
     assertRefused(
-        instances.ofNode(0, "skywalker.address=" + instances.addresses.get(1)),
+        applications.ofNode(0, "skywalker.address=" + applications.addresses.get(1)),
         "skywalker.data-directory",
         "node-0");
   }
@@ -149,7 +149,8 @@ class PropertiesTest {
   void theAdminPortNamesItsMissingLibrary() throws Exception {
     Path log = directory.resolve("log");
     Process process =
-        withoutOptionalLibraries("--skywalker.admin.address=" + Instances.freeAddress()).start(log);
+        withoutOptionalLibraries("--skywalker.admin.address=" + Applications.freeAddress())
+            .start(log);
 
     assertEquals(1, process.waitFor());
     String text = Files.readString(log);
@@ -168,7 +169,7 @@ class PropertiesTest {
         .environment()
         .putAll(
             Map.of(
-                "SKYWALKER_ADMIN", Instances.freeAddress(),
+                "SKYWALKER_ADMIN", Applications.freeAddress(),
                 "SKYWALKER_CLUSTER_NAME", "a",
                 "SKYWALKER_COORDINATION_TOKENSABOVE", "1",
                 "SKYWALKER_GROUPS_NORTH", "skywalker-coordination",
@@ -192,10 +193,10 @@ class PropertiesTest {
   @Test
   void theAdminPortAnswersToItsFurtherNames() throws Exception {
     AdminServer server =
-        instances
+        applications
             .start(
                 List.of(
-                    "skywalker.admin.address=" + Instances.freeAddress(),
+                    "skywalker.admin.address=" + Applications.freeAddress(),
                     "skywalker.admin.host-names=peers,peers.shop"))
             .getBean(AdminServer.class);
 
@@ -213,12 +214,12 @@ class PropertiesTest {
   }
 
   @Test
-  void onlyAnInstanceThatRunsAloneAvoidsAnAdminPortInUse() {
-    String admin = "skywalker.admin.address=" + Instances.freeAddress();
-    AdminServer first = instances.start(List.of(admin)).getBean(AdminServer.class);
-    AdminServer second = instances.start(List.of(admin)).getBean(AdminServer.class);
+  void onlyAnApplicationThatRunsAloneAvoidsAnAdminPortInUse() {
+    String admin = "skywalker.admin.address=" + Applications.freeAddress();
+    AdminServer first = applications.start(List.of(admin)).getBean(AdminServer.class);
+    AdminServer second = applications.start(List.of(admin)).getBean(AdminServer.class);
     assertNotEquals(first.address().getPort(), second.address().getPort());
     assertEquals(first.address().getAddress(), second.address().getAddress());
-    assertRefused(instances.ofNode(0, admin), "skywalker.admin.address", "Cannot listen");
+    assertRefused(applications.ofNode(0, admin), "skywalker.admin.address", "Cannot listen");
   }
 }

@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Four instances of the executable jar. Each one resolves the names of the others to loopback
+ * Four workers that run the executable jar. Each one resolves the names of the others to loopback
  * addresses of its own, where relays listen. So each link can be cut.
  */
 final class Deployment implements AutoCloseable {
-  static final int INSTANCES = 4;
+  static final int WORKERS = 4;
 
   private static final Path JAR = Path.of("target/reports-app.jar").toAbsolutePath();
 
@@ -29,9 +29,9 @@ final class Deployment implements AutoCloseable {
 
   private final Path directory;
   private final int storePort;
-  private final int[] ports = IntStream.generate(FreePorts::find).limit(INSTANCES).toArray();
+  private final int[] ports = IntStream.generate(FreePorts::find).limit(WORKERS).toArray();
 
-  /** The relays, by the instances at their two ends. */
+  /** The relays, by the workers at their two ends. */
   private final Map<List<Integer>, Relay> relays = new HashMap<>();
 
   Deployment(Path directory, int storePort) throws IOException {
@@ -39,10 +39,10 @@ final class Deployment implements AutoCloseable {
     Platform.assumeLoopbackAddress(addressOf(0, 1));
     this.directory = directory;
     this.storePort = storePort;
-    this.processes = new ServiceProcesses(instance -> directory.resolve(instance + ".log"));
-    for (int from = 0; from < INSTANCES; from++) {
+    this.processes = new ServiceProcesses(worker -> directory.resolve(worker + ".log"));
+    for (int from = 0; from < WORKERS; from++) {
       StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-      for (int to = 0; to < INSTANCES; to++) {
+      for (int to = 0; to < WORKERS; to++) {
         hosts.append(addressOf(from, to)).append(" node").append(to).append('\n');
         if (from != to) {
           relays.put(
@@ -62,35 +62,35 @@ final class Deployment implements AutoCloseable {
 
   String join() {
     return IntStream.range(0, 3)
-        .mapToObj(instance -> "node" + instance + ":" + ports[instance])
+        .mapToObj(worker -> "node" + worker + ":" + ports[worker])
         .collect(Collectors.joining(","));
   }
 
-  /** Starts an instance, with its former data if it has any. */
-  void start(int instance) throws IOException {
+  /** Starts a worker, with its former data if it has any. */
+  void start(int worker) throws IOException {
     processes.start(
-        instance,
+        worker,
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
-                "-Djdk.net.hosts.file=" + directory.resolve(instance + ".hosts"),
-                "-Dstore=http://127.0.0.1:" + storePort + "/" + instance,
+                "-Djdk.net.hosts.file=" + directory.resolve(worker + ".hosts"),
+                "-Dstore=http://127.0.0.1:" + storePort + "/" + worker,
                 "-jar",
                 JAR.toString(),
-                "--port=" + ports[instance],
-                "--skywalker.address=node" + instance + ":" + ports[instance],
+                "--port=" + ports[worker],
+                "--skywalker.address=node" + worker + ":" + ports[worker],
                 "--skywalker.join=" + join(),
                 "--skywalker.max-clients=1")
             .directory(directory.toFile()));
   }
 
-  /** Holds back all bytes between an instance and the others, or lets them pass again. */
-  void cut(int instance, boolean isCut) {
+  /** Holds back all bytes between a worker and the others, or lets them pass again. */
+  void cut(int worker, boolean isCut) {
     relays.forEach(
         (ends, relay) -> {
-          if (ends.contains(instance)) {
+          if (ends.contains(worker)) {
             relay.block(isCut);
           }
         });

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Four instances of the executable jar. Each fault hits one in the middle of a job. */
+/** Four workers that run the executable jar. Each fault hits one in the middle of a job. */
 @Tag("long")
 @Tag("real-time")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "It has no signal that pauses a process")
@@ -33,13 +33,13 @@ class FaultsTest {
   private Store store;
   private Deployment deployment;
 
-  /** A job that is in the store, and its instance. */
-  private record Victim(Jobs.Kept kept, Store.Request request, int instance) {}
+  /** A job that is in the store, and its worker. */
+  private record Victim(Jobs.Kept kept, Store.Request request, int worker) {}
 
   private Victim catchIn(String job) throws Exception {
     Jobs.Kept kept = jobs.keepNext(job);
     Store.Request request = kept.request().get(120, SECONDS);
-    return new Victim(kept, request, Integer.parseInt(request.instance().substring(1)));
+    return new Victim(kept, request, Integer.parseInt(request.worker().substring(1)));
   }
 
   /** Waits until the store accepts a further request with a property. */
@@ -58,13 +58,13 @@ class FaultsTest {
         "a successor of " + victim.request,
         next ->
             next.job().equals(victim.request.job())
-                && !next.instance().equals(victim.request.instance()));
+                && !next.worker().equals(victim.request.worker()));
   }
 
-  private void awaitWork(int instance) {
+  private void awaitWork(int worker) {
     awaitAccepted(
-        "work of instance " + instance,
-        next -> next.job().equals("stock") && next.instance().equals("/" + instance));
+        "work of worker " + worker,
+        next -> next.job().equals("stock") && next.worker().equals("/" + worker));
   }
 
   private void assertNoOverlapFor(Duration time) {
@@ -74,48 +74,48 @@ class FaultsTest {
 
   private void kill(String job) throws Exception {
     Victim victim = catchIn(job);
-    deployment.processes.kill(victim.instance).get();
+    deployment.processes.kill(victim.worker).get();
     victim.kept.finish();
     awaitSuccessor(victim);
-    deployment.start(victim.instance);
-    awaitWork(victim.instance);
+    deployment.start(victim.worker);
+    awaitWork(victim.worker);
   }
 
   private void pauseBriefly(String job) throws Exception {
     Victim victim = catchIn(job);
-    deployment.processes.signal(victim.instance, "STOP");
+    deployment.processes.signal(victim.worker, "STOP");
     assertNoOverlapFor(SHORT);
-    deployment.processes.signal(victim.instance, "CONT");
+    deployment.processes.signal(victim.worker, "CONT");
     victim.kept.finish();
-    awaitWork(victim.instance);
+    awaitWork(victim.worker);
   }
 
-  /** Returns the request of the paused instance, which ends after that of its successor. */
+  /** Returns the request of the paused worker, which ends after that of its successor. */
   private Store.Request pauseBeyondTheLease(String job) throws Exception {
     Victim victim = catchIn(job);
-    deployment.processes.signal(victim.instance, "STOP");
+    deployment.processes.signal(victim.worker, "STOP");
     assertNoOverlapFor(Duration.ofSeconds(2));
     jobs.excuse(victim.request);
     awaitSuccessor(victim);
-    deployment.processes.signal(victim.instance, "CONT");
+    deployment.processes.signal(victim.worker, "CONT");
     victim.kept.finish();
-    awaitWork(victim.instance);
+    awaitWork(victim.worker);
     return victim.request;
   }
 
   private void cut(String job) throws Exception {
     Victim victim = catchIn(job);
-    deployment.cut(victim.instance, true);
+    deployment.cut(victim.worker, true);
     assertNoOverlapFor(Duration.ofSeconds(2));
     victim.kept.finish();
     awaitSuccessor(victim);
-    deployment.cut(victim.instance, false);
-    awaitWork(victim.instance);
+    deployment.cut(victim.worker, false);
+    awaitWork(victim.worker);
   }
 
   private void shutDown(String job) throws Exception {
     Victim victim = catchIn(job);
-    Process process = deployment.processes.process(victim.instance);
+    Process process = deployment.processes.process(victim.worker);
     process.destroy();
     assertNoOverlapFor(Duration.ofSeconds(2));
     assertTrue(process.isAlive(), "it waits for its job");
@@ -135,24 +135,24 @@ class FaultsTest {
   @Timeout(900)
   void noJobOverlapsAndNoOlderTokenIsAccepted() throws Exception {
     try (Store started = new Store(0, jobs);
-        Deployment instances = new Deployment(directory, started.port())) {
+        Deployment workers = new Deployment(directory, started.port())) {
       store = started;
-      deployment = instances;
+      deployment = workers;
       try {
         disturb();
       } catch (Exception | AssertionError failure) {
-        failure.addSuppressed(new AssertionError(instances.processes.logs()));
+        failure.addSuppressed(new AssertionError(workers.processes.logs()));
         throw failure;
       }
     }
   }
 
   private void disturb() throws Exception {
-    for (int instance = 0; instance < Deployment.INSTANCES; instance++) {
-      deployment.start(instance);
+    for (int worker = 0; worker < Deployment.WORKERS; worker++) {
+      deployment.start(worker);
     }
-    for (int instance = 0; instance < Deployment.INSTANCES; instance++) {
-      awaitWork(instance);
+    for (int worker = 0; worker < Deployment.WORKERS; worker++) {
+      awaitWork(worker);
     }
     for (String job : List.of("stock", "report")) {
       pauseBriefly(job);
@@ -169,7 +169,7 @@ class FaultsTest {
     assertEquals(
         List.of(stale),
         writes.stream().filter(each -> !each.isAccepted()).map(Store.Outcome::request).toList(),
-        "Only the instance that was paused beyond its lease has sent an old token");
+        "Only the worker that was paused beyond its lease has sent an old token");
     List<Long> accepted =
         writes.stream()
             .filter(Store.Outcome::isAccepted)

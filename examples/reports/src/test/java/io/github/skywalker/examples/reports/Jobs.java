@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * The jobs that work in the store at present. It records their overlaps, and keeps a job in the
- * store while the test disturbs its instance. Thread: any.
+ * store while the test disturbs its worker. Thread: any.
  */
 final class Jobs implements Consumer<Store.Request> {
   /** The work of each job, so that two jobs that run at once would meet in the store. */
@@ -48,7 +48,7 @@ final class Jobs implements Consumer<Store.Request> {
 
   /** Lets others overlap a request, because its process is dead or paused beyond its lease. */
   synchronized void excuse(Store.Request request) {
-    running.removeIf(each -> each.instance().equals(request.instance()));
+    running.removeIf(each -> each.worker().equals(request.worker()));
   }
 
   synchronized List<String> overlaps() {

@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 final class Store implements AutoCloseable, StoreServer.Observer {
 
   /**
-   * A request of an instance.
+   * A request of a worker.
    *
-   * @param instance the part of the path before the job
+   * @param worker the part of the path before the job
    * @param job {@code report} or {@code stock}
    * @param token 0 for a report
    */
-  record Request(String instance, String job, long token) {
+  record Request(String worker, String job, long token) {
     static Request of(String path, long token) {
       int slash = path.lastIndexOf('/');
       return new Request(path.substring(0, slash), path.substring(slash + 1), token);

@@ -18,8 +18,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** Instances of an application in this process. The first three addresses are those to join. */
-final class Instances {
+/** Applications in this process. The first three addresses are those to join. */
+final class Applications {
   /** The properties that each test needs in order to read the health. */
   static final String EXPOSE_HEALTH = "management.endpoints.jmx.exposure.include=health";
 
@@ -39,12 +39,12 @@ final class Instances {
     }
   }
 
-  final List<String> addresses = Stream.generate(Instances::freeAddress).limit(3).toList();
+  final List<String> addresses = Stream.generate(Applications::freeAddress).limit(3).toList();
 
   private final Path directory;
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
-  Instances(Path directory) {
+  Applications(Path directory) {
     this.directory = directory;
   }
 
@@ -67,9 +67,9 @@ final class Instances {
         .toList();
   }
 
-  /** Starts an instance. A later property replaces an earlier one. */
+  /** Starts an application. A later property replaces an earlier one. */
   ConfigurableApplicationContext start(List<String> properties, Class<?>... beans) {
-    ConfigurableApplicationContext instance =
+    ConfigurableApplicationContext application =
         new SpringApplicationBuilder(Application.class)
             .sources(beans)
             .bannerMode(Banner.Mode.OFF)
@@ -77,19 +77,19 @@ final class Instances {
             .properties(EXPOSE_HEALTH, JMX, "spring.jmx.unique-names=true")
             .properties(properties.toArray(String[]::new))
             .run();
-    started.add(instance);
-    return instance;
+    started.add(application);
+    return application;
   }
 
-  static Status health(ApplicationContext instance, String... path) {
-    return instance.getBean(HealthEndpoint.class).healthForPath(path).getStatus();
+  static Status health(ApplicationContext application, String... path) {
+    return application.getBean(HealthEndpoint.class).healthForPath(path).getStatus();
   }
 
-  static void awaitReadiness(ApplicationContext instance, Status status) {
-    Await.slowly(90, "the readiness").until(() -> health(instance, "readiness"), status::equals);
+  static void awaitReadiness(ApplicationContext application, Status status) {
+    Await.slowly(90, "the readiness").until(() -> health(application, "readiness"), status::equals);
   }
 
-  /** Closes the instances side by side, because each waits for a lease if it has no majority. */
+  /** Closes the applications side by side, because each waits for a lease if it has no majority. */
   void close() throws InterruptedException {
     List<Thread> closing = started.stream().map(each -> new Thread(each::close)).toList();
     closing.forEach(Thread::start);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** One process of the application, which can be started again. */
-final class Instance {
+final class Worker {
   final String name;
   final int web = FreePorts.find();
   final int management = FreePorts.find();
@@ -28,14 +28,14 @@ final class Instance {
   private final Path log;
   private Process process;
 
-  Instance(String name, Path directory, String jdk, Jvm jvm) {
+  Worker(String name, Path directory, String jdk, Jvm jvm) {
     this.name = name;
     this.log = directory.resolve(name + ".log");
     this.builder =
         jvm.options("-XX:+UseSerialGC", "-Xmx256m", "-Djava.io.tmpdir=" + directory)
             .arguments(
                 List.of(
-                    "--instance=" + name,
+                    "--worker=" + name,
                     "--server.port=" + web,
                     "--management.server.port=" + management))
             .builder()
