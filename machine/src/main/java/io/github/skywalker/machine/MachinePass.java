@@ -6,6 +6,7 @@ import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.util.NotInlined;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -155,5 +156,26 @@ record MachinePass(
 
   private @Nullable Object hold(int command, @Nullable Object output) {
     return messages != null && messages.takes(command, output) ? null : large.hold(output);
+  }
+
+  /**
+   * Creates read-only views of the payloads of one value. The entries of a received value share an
+   * array, so each entry needs only one slice of a shared buffer.
+   */
+  private static final class Payloads {
+    private byte @Nullable [] array;
+    private @Nullable ByteBuffer whole;
+
+    /** Returns the same as {@link Entry#payload}. */
+    ByteBuffer of(Entry entry) {
+      if (entry.length() == entry.bytes().length) {
+        return ByteBuffer.wrap(entry.bytes()).asReadOnlyBuffer();
+      }
+      if (whole == null || array != entry.bytes()) {
+        array = entry.bytes();
+        whole = ByteBuffer.wrap(array).asReadOnlyBuffer();
+      }
+      return whole.slice(entry.offset(), entry.length());
+    }
   }
 }

@@ -211,12 +211,10 @@ final class RequestTable {
 
   /* Checkpoints. */
 
-  /** Returns a copy that can be written by another thread. */
-  Copy copy() {
-    return copy(new byte[0]);
-  }
-
-  /** Like {@link #copy()}, with the encoded sessions, which follow the requests in their file. */
+  /**
+   * Returns a copy that can be written by another thread, with the encoded sessions, which follow
+   * the requests in their file.
+   */
   Copy copy(byte[] sessions) {
     return new Copy(
         outputs, forgottenUpTo, rows.copy(), forgottenAheadUpTo, ahead.copy(), sessions);

@@ -141,7 +141,7 @@ final class RequestTableTest {
     execute(request, new byte[] {5});
     RequestTable busy = new RequestTable(store);
     fill(busy, 40);
-    busy.restore(busy.copy().encode());
+    busy.restore(busy.copy(new byte[0]).encode());
     assertArrayEquals(new byte[] {5}, first(request).output());
   }
 
@@ -150,10 +150,10 @@ final class RequestTableTest {
     execute(new RequestId(NOW, 1), new byte[] {5});
     execute(new RequestId(NOW, -2), "text");
     table.add(new RequestId(NOW - RequestTable.RETENTION_MILLIS - 1, 3), NOW, 8, null, true);
-    byte[] encoded = table.copy().encode();
+    byte[] encoded = table.copy(new byte[0]).encode();
     RequestTable other = new RequestTable(new StoredResults());
     other.restore(encoded);
-    assertArrayEquals(encoded, other.copy().encode());
+    assertArrayEquals(encoded, other.copy(new byte[0]).encode());
     assertArrayEquals(new byte[] {5}, other.find(new RequestId(NOW, 1), NOW).output());
     other.restore(null);
     assertTrue(other.isEmpty());
@@ -175,7 +175,7 @@ final class RequestTableTest {
 
   private static RequestTable throughCheckpoint(RequestTable from) throws IOException {
     RequestTable to = new RequestTable(new StoredResults());
-    to.restore(from.copy().encode());
+    to.restore(from.copy(new byte[0]).encode());
     return to;
   }
 
@@ -222,7 +222,7 @@ final class RequestTableTest {
   @Test
   void withoutAResetCheckpointsKeepTheFormatThatEarlierVersionsRead() throws IOException {
     execute(new RequestId(NOW, 1), null);
-    assertEquals(1, table.copy().encode()[0]);
+    assertEquals(1, table.copy(new byte[0]).encode()[0]);
   }
 
   @Test

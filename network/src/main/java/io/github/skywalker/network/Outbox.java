@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ThreadSafeQueue;
 import io.netty.buffer.ByteBuf;
@@ -56,11 +55,6 @@ final class Outbox {
   /** Sets whether messages are accepted. If not, {@link #offer} returns {@link #NOT_CONNECTED}. */
   void accepting(boolean newAccepting) {
     this.accepting = newAccepting;
-  }
-
-  /** Adds a message behind all others. Thread: any. */
-  @Nullable String offer(Envelope message) {
-    return offer(OutgoingMessage.of(message), false);
   }
 
   /**

@@ -36,13 +36,13 @@ class OutboxTest {
   @Test
   void theLoopIsWokenOnceForAllWaitingMessages() {
     for (int i = 0; i < 10; i++) {
-      assertNull(outbox.offer(Messages.number(i)));
+      assertNull(offer(outbox, Messages.number(i)));
     }
     assertEquals(1, wakeUps.get());
     assertFalse(outbox.sleep());
     assertEquals(10, outbox.clear());
     assertTrue(outbox.sleep());
-    outbox.offer(Messages.number(1));
+    offer(outbox, Messages.number(1));
     assertEquals(2, wakeUps.get());
     outbox.clear();
   }
@@ -53,7 +53,7 @@ class OutboxTest {
     for (int i = 0; i < 200; i++) {
       // Some messages almost fill a frame.
       sent.add(Messages.value(new byte[i % 50 == 7 ? MAX_PAYLOAD_BYTES - 100 : 100 + i]));
-      assertNull(outbox.offer(sent.get(i)));
+      assertNull(offer(outbox, sent.get(i)));
     }
     List<Envelope> got = new ArrayList<>();
     int frames = 0;
@@ -73,25 +73,25 @@ class OutboxTest {
   void aFullQueueRefusesMessagesUntilThereIsRoom() {
     Envelope message = Messages.value(new byte[10_000]);
     int taken = 0;
-    while (outbox.offer(message) == null) {
+    while (offer(outbox, message) == null) {
       taken++;
     }
     int cost = message.getSerializedSize() + Outbox.MESSAGE_OVERHEAD_BYTES;
     assertEquals((1 << 20) / 4 * 3 / cost, taken);
     assertEquals((long) taken * cost, outbox.queuedBytes());
-    assertEquals(Outbox.FULL, outbox.offer(message));
+    assertEquals(Outbox.FULL, offer(outbox, message));
     next().release();
-    assertNull(outbox.offer(message));
+    assertNull(offer(outbox, message));
     assertEquals(taken - 5, outbox.clear());
     assertEquals(0, outbox.queuedBytes());
-    assertNull(outbox.offer(message));
+    assertNull(offer(outbox, message));
     outbox.clear();
   }
 
   /** Rule Q8. */
   @Test
   void firstMessagesOvertakeOthersEvenIfTheQueueIsFull() throws InvalidProtocolBufferException {
-    while (outbox.offer(Messages.value(new byte[10_000])) == null) {
+    while (offer(outbox, Messages.value(new byte[10_000])) == null) {
       assertFalse(outbox.sleep());
     }
     assertNull(outbox.offer(OutgoingMessage.of(Messages.number(1)), true));
@@ -117,17 +117,17 @@ class OutboxTest {
   void anEmptyQueueAcceptsAMessageLargerThanTheLimit() {
     Outbox tiny = new Outbox(1, MAX_PAYLOAD_BYTES, wakeUps::incrementAndGet);
     tiny.accepting(true);
-    assertNull(tiny.offer(Messages.number(1)));
-    assertEquals(Outbox.FULL, tiny.offer(Messages.number(2)));
+    assertNull(offer(tiny, Messages.number(1)));
+    assertEquals(Outbox.FULL, offer(tiny, Messages.number(2)));
     tiny.clear();
   }
 
   @Test
   void aMessageMayFillAFrameExactly() {
     int around = Frames.sizeInFrame(Messages.value(new byte[60_000]).getSerializedSize()) - 60_000;
-    assertNull(outbox.offer(Messages.value(new byte[MAX_PAYLOAD_BYTES - around])));
+    assertNull(offer(outbox, Messages.value(new byte[MAX_PAYLOAD_BYTES - around])));
     assertEquals(
-        Outbox.TOO_LARGE, outbox.offer(Messages.value(new byte[MAX_PAYLOAD_BYTES - around + 1])));
+        Outbox.TOO_LARGE, offer(outbox, Messages.value(new byte[MAX_PAYLOAD_BYTES - around + 1])));
     ByteBuf frame = next();
     assertEquals(MAX_PAYLOAD_BYTES, frame.getInt(0));
     frame.release();
@@ -136,7 +136,7 @@ class OutboxTest {
   @Test
   void messagesAreRefusedWithoutAConnection() {
     outbox.accepting(false);
-    assertEquals(Outbox.NOT_CONNECTED, outbox.offer(Messages.number(1)));
+    assertEquals(Outbox.NOT_CONNECTED, offer(outbox, Messages.number(1)));
     assertEquals(0, wakeUps.get());
   }
 
@@ -149,11 +149,15 @@ class OutboxTest {
     Outbox queue = new Outbox(1 << 20, 1 << 20, () -> {});
     queue.accepting(true);
     Envelope mark = Envelope.newBuilder().setBulkMark(BulkMark.getDefaultInstance()).build();
-    assertNull(queue.offer(mark));
-    assertNull(queue.offer(mark));
+    assertNull(offer(queue, mark));
+    assertNull(offer(queue, mark));
 
     queue.nextFrame(ByteBufAllocator.DEFAULT).release();
 
     assertEquals(1, queue.clear());
+  }
+
+  private static String offer(Outbox to, Envelope message) {
+    return to.offer(OutgoingMessage.of(message), false);
   }
 }

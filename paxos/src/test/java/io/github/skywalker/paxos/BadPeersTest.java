@@ -12,6 +12,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -142,11 +143,10 @@ final class BadPeersTest {
         }
         stranger.say(
             HeartbeatCodec.write(
-                new Heartbeats.Heartbeat(
-                    odd, odd, List.of(new Heartbeats.GroupProgress(0, odd, Participation.VOTES))),
+                Plain.heartbeat(odd, odd, List.of(Plain.progress(0, odd, Participation.VOTES))),
                 odd,
                 0),
-            HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd)));
+            HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd, 0)));
       }
       stranger.say(MessageCodec.write(78, new Message.Learn(1)));
       awaitRefused(NOBODY, "group 78 is not open on this node");

@@ -7,14 +7,13 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.paxos.runtime.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
@@ -129,12 +128,12 @@ class MutatedMessagesTest {
   private static Replica replica(int role) {
     Replica replica =
         new Replica(
-            new Replica.Options(SELF, 1, true, 8, 10_000, 100, 0, 1_000, () -> Long.MAX_VALUE, 1),
+            Plain.options(SELF, 1, true, 8, 10_000, 100, 0, 1_000, () -> Long.MAX_VALUE, 1),
             Ballot.ZERO,
             MessageSamples.FOUNDING,
             new Grants(SELF, 1, Long.MIN_VALUE),
-            WallClocks.unused(),
-            Shortages.unused(),
+            Plain.wallClocks(),
+            Plain.shortages(),
             new ElectionLimit(1),
             Labels.NONE);
     if (role == 0) {

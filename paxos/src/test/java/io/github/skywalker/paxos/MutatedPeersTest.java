@@ -22,6 +22,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
@@ -217,11 +218,11 @@ final class MutatedPeersTest {
     }
     envelopes.add(
         HeartbeatCodec.write(
-            new Heartbeats.Heartbeat(
+            Plain.heartbeat(
                 5,
                 3,
                 List.of(
-                    new Heartbeats.GroupProgress(
+                    Plain.progress(
                         GROUP,
                         10,
                         Participation.VOTES,
@@ -233,7 +234,8 @@ final class MutatedPeersTest {
             0)
             .toBuilder());
     envelopes.add(
-        HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3)).toBuilder());
+        HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3, 0))
+            .toBuilder());
     List<Message> messages = new ArrayList<>(MessageSamples.all());
     messages.addAll(MessageSamples.in(stepped.canvassed));
     messages.forEach(each -> envelopes.add(MessageCodec.write(GROUP, each).toBuilder()));

@@ -92,26 +92,21 @@ final class Reclaimer {
       return false;
     }
     estimatedAt = logBytes;
-    if (2 * index.neededBytes(sealed[0]) <= sealed[0].end()) {
-      return true;
-    }
+    long total = sealed[0].end();
+    long needed = index.neededBytes(sealed[0]);
     // Groups delete their values also after the last segment has filled.
-    if (estimatedSegments == sealed.length && estimatedDeletions == index.deletions()) {
-      return false;
-    }
-    estimatedSegments = sealed.length;
-    estimatedDeletions = index.deletions();
-    long total = 0;
-    long needed = 0;
-    for (Segment segment : sealed) {
-      total += segment.end();
-      needed += index.neededBytes(segment);
-      if (2 * needed
-          <= total) { // The copies of these oldest segments free at least their own size.
-        return true;
+    boolean hasChanged =
+        estimatedSegments != sealed.length || estimatedDeletions != index.deletions();
+    if (2 * needed > total && hasChanged) {
+      estimatedSegments = sealed.length;
+      estimatedDeletions = index.deletions();
+      for (int i = 1; i < sealed.length && 2 * needed > total; i++) {
+        total += sealed[i].end();
+        needed += index.neededBytes(sealed[i]);
       }
     }
-    return false;
+    // The copies of these oldest segments must free at least their own size.
+    return 2 * needed <= total;
   }
 
   /** Copies the needed records of one segment, in several steps. */

@@ -48,7 +48,10 @@ public final class NodeSender implements RequestSender {
 
   /** Returns the key with the id of a group, if that is known. */
   private GroupKey resolve(GroupKey group) {
-    int id = group.hasId() ? KnownGroups.NO_ID : groups.idOf(group.name());
+    return group.hasId() ? group : withId(group, groups.idOf(group.name()));
+  }
+
+  private static GroupKey withId(GroupKey group, int id) {
     return id == KnownGroups.NO_ID ? group : GroupKey.of(id);
   }
 
@@ -93,8 +96,7 @@ public final class NodeSender implements RequestSender {
   /** A proposal that is held will most likely get the last id of its name, and its callbacks. */
   @Override
   public <R> CompletableFuture<R> newFuture(GroupKey group) {
-    int id = group.hasId() ? KnownGroups.NO_ID : groups.lastIdOf(group.name());
-    GroupKey key = id == KnownGroups.NO_ID ? group : GroupKey.of(id);
+    GroupKey key = group.hasId() ? group : withId(group, groups.lastIdOf(group.name()));
     return routers.apply(key.id()).newFuture(key);
   }
 

@@ -17,11 +17,10 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
@@ -52,12 +51,12 @@ final class ProposalCheckTest {
     GroupView view =
         new GroupView(
             new Replica(
-                new Replica.Options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
+                Plain.options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
                 Ballot.ZERO,
                 ALONE,
                 new Grants(1, 1, Long.MIN_VALUE),
-                WallClocks.unused(),
-                Shortages.unused(),
+                Plain.wallClocks(),
+                Plain.shortages(),
                 new ElectionLimit(1),
                 Labels.NONE));
     return new ProposalCheck(

@@ -394,11 +394,6 @@ public final class NodeDirectory implements Closeable {
     return meta.finalizedFormat();
   }
 
-  /** Returns whether the upgrade to {@link #NEWEST_FORMAT} is finalized. */
-  public boolean isFinalized() {
-    return finalizedFormat() == NEWEST_FORMAT;
-  }
-
   /**
    * Returns the newest format that a new cluster may choose for this directory without a call of
    * the user. In format 1, it is the newest format of the build that created the directory. After

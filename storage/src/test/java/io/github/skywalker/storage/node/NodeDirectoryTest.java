@@ -81,7 +81,8 @@ class NodeDirectoryTest {
     assertEquals(8, opened.bootCount());
     assertEquals(new PeerRecord(peer, 0, 0), opened.peer(2));
     assertEquals(List.of(opened.start()), opened.starts());
-    assertTrue(opened.isFinalized() && opened.hasLog());
+    assertEquals(NodeDirectory.NEWEST_FORMAT, opened.finalizedFormat());
+    assertTrue(opened.hasLog());
   }
 
   @Test
@@ -208,7 +209,7 @@ class NodeDirectoryTest {
     disk.crash();
     opened = NodeDirectory.open(disk, DIRECTORY, "c", 1, "another start".getBytes(US_ASCII));
     assertEquals(NEWEST_FORMAT, opened.format());
-    assertFalse(opened.isFinalized());
+    assertTrue(opened.finalizedFormat() < NodeDirectory.NEWEST_FORMAT);
     assertEquals(List.of(first, opened.start()), opened.starts());
     assertEquals(new PeerRecord(new byte[] {1}, 17, 18), opened.peer(2));
 
@@ -216,7 +217,7 @@ class NodeDirectoryTest {
     opened.useFormat(NEWEST_FORMAT);
     disk.crash();
     opened = open(disk);
-    assertTrue(opened.isFinalized());
+    assertEquals(NodeDirectory.NEWEST_FORMAT, opened.finalizedFormat());
     assertEquals(3, opened.starts().size());
   }
 
@@ -233,7 +234,7 @@ class NodeDirectoryTest {
     opened = open(disk);
     assertEquals(NEWEST_FORMAT, opened.format());
     assertEquals(2, opened.finalizedFormat());
-    assertFalse(opened.isFinalized());
+    assertTrue(opened.finalizedFormat() < NodeDirectory.NEWEST_FORMAT);
   }
 
   @Test

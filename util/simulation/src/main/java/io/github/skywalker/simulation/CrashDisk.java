@@ -75,7 +75,7 @@ public final class CrashDisk implements Disk {
   private long volumeBytes;
   private long foreignBytes;
   private int life;
-  private long crashes;
+
   private long crashesWithUnsyncedWrites;
   private long forces;
 
@@ -123,11 +123,6 @@ public final class CrashDisk implements Disk {
     this.foreignBytes = foreignBytes;
   }
 
-  /** Returns the number of power failures. */
-  public synchronized long crashes() {
-    return crashes;
-  }
-
   /** Returns the number of power failures with unsynced writes. */
   public synchronized long crashesWithUnsyncedWrites() {
     return crashesWithUnsyncedWrites;
@@ -148,7 +143,7 @@ public final class CrashDisk implements Disk {
    * the unsynced changes.
    */
   public synchronized void crash() {
-    crashes++;
+
     if (hasUnsyncedWrites()) {
       crashesWithUnsyncedWrites++;
     }

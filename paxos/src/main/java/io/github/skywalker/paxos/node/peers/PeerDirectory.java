@@ -11,6 +11,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.Tally;
@@ -369,10 +370,6 @@ public final class PeerDirectory {
    * @throws IllegalArgumentException if one is malformed
    */
   static List<Member> read(List<io.github.skywalker.proto.Member> members) {
-    return members.stream().map(PeerDirectory::read).toList();
-  }
-
-  private static Member read(io.github.skywalker.proto.Member member) {
-    return new Member(member.getNode(), member.getHost(), member.getPort());
+    return members.stream().map(ReportCodec::read).toList();
   }
 }

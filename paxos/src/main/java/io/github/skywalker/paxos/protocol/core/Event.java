@@ -69,19 +69,7 @@ public sealed interface Event {
       @Nullable RequestId request,
       long deadlineNanos,
       long patienceNanos,
-      @Nullable BooleanSupplier condition) {
-
-    /** Creates a proposal without a request id and a condition. */
-    public Proposal(
-        Caller caller,
-        int machine,
-        long fence,
-        byte[] payload,
-        long deadlineNanos,
-        long patienceNanos) {
-      this(caller, machine, fence, payload, null, deadlineNanos, patienceNanos, null);
-    }
-  }
+      @Nullable BooleanSupplier condition) {}
 
   /**
    * Users of this node ask for a read index.
@@ -152,11 +140,6 @@ public sealed interface Event {
   record PeerChosen(
       int node, int boot, long chosenUpTo, Participation participation, boolean fastFailover)
       implements Event {
-
-    /** The news of a peer without fast failover. */
-    public PeerChosen(int node, int boot, long chosenUpTo, Participation participation) {
-      this(node, boot, chosenUpTo, participation, false);
-    }
 
     @Override
     public void to(Handler handler) {

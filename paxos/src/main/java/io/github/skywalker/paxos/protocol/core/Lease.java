@@ -67,10 +67,6 @@ public final class Lease {
   /** When the last result of {@link #wasLiveRecently} expires. */
   private long liveUntil;
 
-  Lease(int self, Grants grants, Voters voters) {
-    this(self, false, grants, voters);
-  }
-
   /**
    * Makes the lease of a group.
    *

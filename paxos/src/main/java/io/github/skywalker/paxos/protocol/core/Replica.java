@@ -65,36 +65,7 @@ public final class Replica {
       long seed,
       int group,
       boolean fastFailover,
-      int originBoot) {
-
-    /** The settings of a replica without fast failover. */
-    public Options(
-        int self,
-        int boot,
-        boolean election,
-        int windowInstances,
-        int maxValueBytes,
-        long retryNanos,
-        long maxElectionDelayNanos,
-        long leaseNanos,
-        LongSupplier tailShare,
-        long seed) {
-      this(
-          self,
-          boot,
-          election,
-          windowInstances,
-          maxValueBytes,
-          retryNanos,
-          maxElectionDelayNanos,
-          leaseNanos,
-          tailShare,
-          seed,
-          0,
-          false,
-          boot);
-    }
-  }
+      int originBoot) {}
 
   /**
    * How many windows of chosen values stay in memory. Two are enough for a node that lags by a

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.protocol.heartbeats;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,34 +79,6 @@ public final class Heartbeats {
           condition,
           stored);
     }
-
-    /** Creates the state of a group whose machines run and have no versions. */
-    public GroupProgress(
-        int group,
-        long chosenUpTo,
-        Participation participation,
-        Set<Integer> machines,
-        int founders,
-        Hosting hosting,
-        boolean fastFailover) {
-      this(
-          group,
-          chosenUpTo,
-          participation,
-          machines,
-          founders,
-          hosting,
-          fastFailover,
-          VersionReport.NONE,
-          false,
-          StateCondition.INTACT,
-          0);
-    }
-
-    /** Creates the state of an open group without machines. */
-    public GroupProgress(int group, long chosenUpTo, Participation participation) {
-      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.OPEN, false);
-    }
   }
 
   /** The numbers of a group whose {@link GroupProgress} the peer has got before. */
@@ -132,29 +103,11 @@ public final class Heartbeats {
       LinkReport links,
       MasterReport masters) {
 
-    /** A heartbeat without advances and reports. */
-    public Heartbeat(
-        long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
-      this(
-          sentNanos,
-          changeNumber,
-          progress,
-          List.of(),
-          masterPriority,
-          LinkReport.NONE,
-          MasterReport.NONE);
-    }
-
     /** Whether no change of a group is left to a later heartbeat. */
     public boolean isCurrent() {
       return changeNumber != WITHHELD
           && progress.size() < MAX_GROUPS
           && advances.size() < MAX_ADVANCES;
-    }
-
-    /** A heartbeat of a node with the default priority. */
-    public Heartbeat(long sentNanos, long changeNumber, List<GroupProgress> progress) {
-      this(sentNanos, changeNumber, progress, 0);
     }
   }
 
@@ -174,13 +127,7 @@ public final class Heartbeats {
       long leaseNanos,
       GrantStamp stamp,
       long changeNumber,
-      long wallMillis) {
-
-    /** A grant without the time of day. */
-    public Grant(long sentNanos, int toBoot, long leaseNanos, GrantStamp stamp, long changeNumber) {
-      this(sentNanos, toBoot, leaseNanos, stamp, changeNumber, 0);
-    }
-  }
+      long wallMillis) {}
 
   /** The use of a node's links for catching up, which delays its answers. Rule C8. */
   public enum Transfers {

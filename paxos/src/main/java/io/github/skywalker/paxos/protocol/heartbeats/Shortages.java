@@ -28,11 +28,6 @@ public final class Shortages {
     this.disks = new FullDisks(isUp, isUsed);
   }
 
-  /** Returns the object of a node that marks no values. */
-  public static Shortages unused() {
-    return new Shortages(node -> true, () -> false);
-  }
-
   public FullDisks disks() {
     return disks;
   }

@@ -77,11 +77,6 @@ public final class WallClocks {
     this.isUsed = isUsed;
   }
 
-  /** Returns the clocks of a node whose groups have no time. */
-  public static WallClocks unused() {
-    return new WallClocks(() -> 0, () -> false);
-  }
-
   /** Returns whether new values get a time. */
   public boolean isUsed() {
     return isUsed.getAsBoolean();

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.health;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
@@ -14,11 +15,11 @@ class PeerGroupsTest {
   @Test
   void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
     PeerGroups peers = new PeerGroups(1, false, ChangedGroups.unobserved());
-    var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
+    var mark = Plain.progress(7, 1, Participation.VOTES);
 
-    peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);
-    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), false, 0);
-    peers.heard(2, 1, new Heartbeats.Heartbeat(30, 1, List.of()), false, 0);
+    peers.heard(2, 1, Plain.heartbeat(20, Heartbeats.WITHHELD, List.of()), true, 0);
+    peers.heard(2, 1, Plain.heartbeat(10, 1, List.of(mark)), false, 0);
+    peers.heard(2, 1, Plain.heartbeat(30, 1, List.of()), false, 0);
 
     assertFalse(peers.lacks(2, 7));
     assertTrue(peers.lacks(2, 8));
@@ -27,9 +28,9 @@ class PeerGroupsTest {
   @Test
   void theReportsOfARemovedNodeAreDroppedWhenItsConnectionEnds() {
     PeerGroups peers = new PeerGroups(1, false, ChangedGroups.unobserved());
-    var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
+    var mark = Plain.progress(7, 1, Participation.VOTES);
     peers.connected(2);
-    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), true, 0);
+    peers.heard(2, 1, Plain.heartbeat(10, 1, List.of(mark)), true, 0);
 
     peers.removed(2);
     assertTrue(peers.groupsOf(2).contains(7));

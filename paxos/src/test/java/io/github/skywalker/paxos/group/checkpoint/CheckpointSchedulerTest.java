@@ -20,11 +20,10 @@ import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.UnappliedBudget;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.Life;
 import io.github.skywalker.paxos.protocol.life.Setup;
@@ -78,12 +77,12 @@ final class CheckpointSchedulerTest {
     GroupOptions options = group.membership(ALONE).machine(new Unclosable()).build();
     Replica replica =
         new Replica(
-            new Replica.Options(1, 1, true, 10, 1000, 100, 100, 100, () -> 1000, 1),
+            Plain.options(1, 1, true, 10, 1000, 100, 100, 100, () -> 1000, 1),
             Ballot.ZERO,
             ALONE,
             new Grants(1, 1, 0),
-            WallClocks.unused(),
-            Shortages.unused(),
+            Plain.wallClocks(),
+            Plain.shortages(),
             new ElectionLimit(1),
             Labels.NONE);
     Applier applier =

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -156,8 +157,7 @@ class AcceptorTableTest {
         new TestNode(
             4,
             Membership.founding(members),
-            boot ->
-                new Replica.Options(4, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
+            boot -> Plain.options(4, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
             watcher);
     testNode.start(Long.MIN_VALUE);
     receive(2, new Message.Prepare(PROMISED, 1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.util.Labels;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,8 +37,7 @@ class AnswerTimeTest {
       longestTimeout = answered == i ? timeout : Math.max(longestTimeout, timeout);
       Ticket ticket = new Ticket(i, now + 2 * longestTimeout);
       ownEntries.propose(
-          new Event.Proposal(
-              TestUser.caller(ticket), 1001, 0, new byte[] {1}, now + timeout, timeout));
+          Plain.proposal(TestUser.caller(ticket), 1001, 0, new byte[] {1}, now + timeout, timeout));
     }
     passTime(now, now + 2 * longestTimeout);
     assertEquals(PROPOSALS, answered);

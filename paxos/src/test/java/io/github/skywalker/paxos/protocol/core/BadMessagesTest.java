@@ -12,12 +12,12 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.LeaseTime;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -84,9 +84,7 @@ class BadMessagesTest {
         new TestNode(
             SELF,
             Membership.founding(members),
-            boot ->
-                new Replica.Options(
-                    SELF, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
+            boot -> Plain.options(SELF, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
             watcher);
     testNode.start(Long.MIN_VALUE);
     receive(2, new Message.Prepare(PROMISED, 1));
@@ -183,14 +181,14 @@ class BadMessagesTest {
       for (Function<Long, Message> kind : kinds) {
         isDropped(2, kind.apply(upTo));
       }
-      isDropped(new Event.PeerChosen(2, 1, upTo, Participation.VOTES), "PeerChosen " + upTo);
+      isDropped(new Event.PeerChosen(2, 1, upTo, Participation.VOTES, false), "PeerChosen " + upTo);
     }
   }
 
   @Test
   void aPeerThatClaimsToBeFarAheadIsOnlyAskedForValues() {
     for (long upTo : new long[] {FAR, 1L << 40, MessageDispatcher.MAX_NUMBER}) {
-      testNode.step(new Event.PeerChosen(STRANGER, 1, upTo, Participation.VOTES), now);
+      testNode.step(new Event.PeerChosen(STRANGER, 1, upTo, Participation.VOTES, false), now);
       assertEquals(upTo, testNode.replica().peers().get(STRANGER));
     }
     assertEquals(List.of("Learn"), said);
@@ -301,7 +299,7 @@ class BadMessagesTest {
   void emptyAndEndlessGrantsDoNotCount() {
     Grants grants = new Grants(1, 3, Long.MIN_VALUE);
     Heartbeats heartbeats =
-        new Heartbeats(3, 1000, new LeaseTime(0, 0), 1000, 1, grants, WallClocks.unused());
+        new Heartbeats(3, 1000, new LeaseTime(0, 0), 1000, 1, grants, Plain.wallClocks());
     heartbeats.connected(2, now);
     for (long length : new long[] {0, -1, Long.MIN_VALUE, Long.MAX_VALUE, 3_600_000_000_001L}) {
       assertFalse(granted(heartbeats, now, 3, length, 0));
@@ -315,7 +313,7 @@ class BadMessagesTest {
     assertEquals(GrantStamp.NONE, grants.stampOf(2));
     // Heartbeats still carry the news of a group after a peer has acknowledged a change that does
     // not exist.
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(7, 70, Participation.VOTES));
     for (long changeNumber : new long[] {2, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
       granted(heartbeats, now, 3, 1000, changeNumber);
       assertEquals(
@@ -327,7 +325,7 @@ class BadMessagesTest {
   private static boolean granted(
       Heartbeats heartbeats, long sent, int toBoot, long lease, long changeNumber) {
     return heartbeats.granted(
-        2, new Heartbeats.Grant(sent, toBoot, lease, STAMP, changeNumber), NOW);
+        2, new Heartbeats.Grant(sent, toBoot, lease, STAMP, changeNumber, 0), NOW);
   }
 
   private void receive(int from, Message message) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class ElectionTimerTest {
         };
     ElectionTimer timer =
         new ElectionTimer(
-            new Replica.Options(
+            Plain.options(
                 1, 1, true, 8, 1_000, RETRY, LONGEST_DELAY, 10_000, () -> Long.MAX_VALUE, 3),
             Ballot.ZERO,
             state,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ final class EntryForwarderTest {
     byte[] payload = new byte[EntryForwarder.MAX_FORWARD_BYTES / 10];
     for (int i = 0; i < ALL; i++) {
       ownEntries.propose(
-          new Event.Proposal(TestUser.caller(i), 1001, 0, payload, 1_000_000, 1_000_000));
+          Plain.proposal(TestUser.caller(i), 1001, 0, payload, 1_000_000, 1_000_000));
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ class EntryQueuesTest {
   void aValueOfManySmallEntriesStaysWithinItsBound() {
     List<Entry> forwarded = new ArrayList<>();
     for (int sequence = 1; sequence <= COUNT; sequence++) {
-      own.propose(new Event.Proposal(TestUser.caller("ticket"), 1001, 1L << 60, NOTHING, 1, 1));
+      own.propose(Plain.proposal(TestUser.caller("ticket"), 1001, 1L << 60, NOTHING, 1, 1));
       forwarded.add(new Entry(2, 1, sequence, Integer.MAX_VALUE, 0, NOTHING, 0, 0));
     }
     entryQueues.forward(2, forwarded);

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -128,8 +129,7 @@ class InstancesTest {
         new TestNode(
             3,
             members(3),
-            boot ->
-                new Replica.Options(3, boot, false, 8, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
+            boot -> Plain.options(3, boot, false, 8, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
             new TestNode.Watcher() {
               @Override
               public void sends(TestNode from, int to, Message message) {

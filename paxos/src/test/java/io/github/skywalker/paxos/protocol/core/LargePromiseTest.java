@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +37,7 @@ class LargePromiseTest {
         id,
         members(3),
         boot ->
-            new Replica.Options(
-                id, boot, false, VOTES, 1000, RETRY, 0, 1000, () -> Long.MAX_VALUE, id),
+            Plain.options(id, boot, false, VOTES, 1000, RETRY, 0, 1000, () -> Long.MAX_VALUE, id),
         new TestNode.Watcher() {
           @Override
           public void sends(TestNode testNode, int to, Message message) {
@@ -65,7 +65,7 @@ class LargePromiseTest {
     two.sync(now);
     byte[] payload = {1};
     Event.Proposal proposal =
-        new Event.Proposal(TestUser.caller("ticket"), 1001, 0, payload, 1L << 40, 1L << 40);
+        Plain.proposal(TestUser.caller("ticket"), 1001, 0, payload, 1L << 40, 1L << 40);
     one.step(new Event.Propose(List.of(proposal)), now);
   }
 

@@ -22,7 +22,7 @@ class LeaseTest {
   private static final GrantStamp AFTER = new GrantStamp(1, 1);
 
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
-  private final Lease lease = new Lease(1, grants, voters(3));
+  private final Lease lease = new Lease(1, false, grants, voters(3));
 
   @BeforeEach
   void lead() {

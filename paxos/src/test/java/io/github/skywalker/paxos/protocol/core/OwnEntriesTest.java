@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class OwnEntriesTest {
             entry(4, 1, 1001, 0, 1));
     for (Entry other : others) {
       OwnEntries one = new OwnEntries(1, 3, out);
-      one.propose(new Event.Proposal(TestUser.caller("a"), 1001, 0, new byte[] {1}, 100, 10));
+      one.propose(Plain.proposal(TestUser.caller("a"), 1001, 0, new byte[] {1}, 100, 10));
       assertNull(TestUser.nameOf(one.executed(other)), other::toString);
       assertNotNull(one.otherProcess(), other::toString);
     }
@@ -152,7 +153,7 @@ class OwnEntriesTest {
   void aCheckpointWithMoreThanWasProposedShowsAnotherProcess() {
     for (OriginTable.Row row : List.of(new OriginTable.Row(3, 2), new OriginTable.Row(4, 1))) {
       OwnEntries one = new OwnEntries(1, 3, out);
-      one.propose(new Event.Proposal(TestUser.caller("a"), 1001, 0, new byte[] {1}, 100, 10));
+      one.propose(Plain.proposal(TestUser.caller("a"), 1001, 0, new byte[] {1}, 100, 10));
       one.covered(row);
       assertNotNull(one.otherProcess(), row::toString);
     }
@@ -244,7 +245,7 @@ class OwnEntriesTest {
 
   private void propose(String ticket, long deadline, long patience) {
     ownEntries.propose(
-        new Event.Proposal(TestUser.caller(ticket), 1001, 0, new byte[] {1}, deadline, patience));
+        Plain.proposal(TestUser.caller(ticket), 1001, 0, new byte[] {1}, deadline, patience));
   }
 
   private static Entry entry(int boot, long sequence, int machine, long fence, int... payload) {

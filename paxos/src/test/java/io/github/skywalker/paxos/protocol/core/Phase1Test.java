@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message.Promise;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
@@ -30,7 +31,7 @@ class Phase1Test {
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, TAIL, () -> Long.MAX_VALUE);
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
-  private final Lease lease = new Lease(1, grants, voters(3));
+  private final Lease lease = new Lease(1, false, grants, voters(3));
   private final Acceptor acceptor =
       new Acceptor(
           1,
@@ -41,7 +42,7 @@ class Phase1Test {
           instances,
           lease,
           new FastFailover(
-              new Replica.Options(1, 1, true, 4, 1000, 100, 0, 1000, () -> 0, 1),
+              Plain.options(1, 1, true, 4, 1000, 100, 0, 1000, () -> 0, 1),
               Ballot.ZERO,
               grants,
               state),

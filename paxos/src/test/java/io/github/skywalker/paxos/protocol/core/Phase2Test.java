@@ -14,13 +14,12 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.core.Message.Promise;
 import io.github.skywalker.paxos.protocol.core.Message.Report;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,12 +41,12 @@ class Phase2Test {
   private long share = Long.MAX_VALUE;
 
   private final Replica.Options options =
-      new Replica.Options(1, 1, true, WINDOW, MAX_VALUE_BYTES, RETRY, 0, 1000, () -> 0, 1);
+      Plain.options(1, 1, true, WINDOW, MAX_VALUE_BYTES, RETRY, 0, 1000, () -> 0, 1);
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final BuiltInState state = new BuiltInState(members(3));
   private final Instances instances = new Instances(0, 100, () -> share);
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
-  private final Lease lease = new Lease(1, grants, voters(3));
+  private final Lease lease = new Lease(1, false, grants, voters(3));
   private final Acceptor acceptor =
       new Acceptor(
           1,
@@ -64,8 +63,8 @@ class Phase2Test {
           options,
           state,
           instances,
-          new GroupTime(1, WallClocks.unused(), state),
-          Shortages.unused(),
+          new GroupTime(1, Plain.wallClocks(), state),
+          Plain.shortages(),
           out);
   private final Requests requests = new Requests(replica, acceptor, grants);
   private final OwnEntries ownEntries = requests.ownEntries();
@@ -119,7 +118,7 @@ class Phase2Test {
   private void propose(String payload) {
     byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
     ownEntries.propose(
-        new Event.Proposal(TestUser.caller(payload), 1001, 0, bytes, 1_000_000, 1_000_000));
+        Plain.proposal(TestUser.caller(payload), 1001, 0, bytes, 1_000_000, 1_000_000));
   }
 
   private Ready takeAndSync() {

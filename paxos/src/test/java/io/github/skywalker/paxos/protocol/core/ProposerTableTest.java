@@ -9,6 +9,7 @@ import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -275,9 +276,7 @@ class ProposerTableTest {
         new TestNode(
             SELF,
             TestValues.members(4),
-            boot ->
-                new Replica.Options(
-                    SELF, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
+            boot -> Plain.options(SELF, boot, true, 4, 1000, 100, 0, 1000, () -> Long.MAX_VALUE, 1),
             watcher);
     testNode.start(Long.MIN_VALUE);
     testNode.start(Long.MIN_VALUE);

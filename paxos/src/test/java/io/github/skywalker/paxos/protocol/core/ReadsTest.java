@@ -33,12 +33,12 @@ class ReadsTest {
   private final DirectReads direct = new DirectReads(1, () -> Ballot.ZERO, () -> 0, distance, out);
   private final Reads reads =
       new Reads(1, BOOT, RETRY, voters(5), distance, new DirectLearners(distance), direct, out);
-  private final Lease dead = new Lease(1, new Grants(1, 1, Long.MIN_VALUE), voters(5));
+  private final Lease dead = new Lease(1, false, new Grants(1, 1, Long.MIN_VALUE), voters(5));
   private long now = 1_000;
 
   /** The live lease of a sole member, which needs no grant. */
   private static Lease live() {
-    Lease lease = new Lease(1, new Grants(1, 1, Long.MIN_VALUE), voters(1));
+    Lease lease = new Lease(1, false, new Grants(1, 1, Long.MIN_VALUE), voters(1));
     lease.begin(BALLOT, voters(1));
     lease.prepared();
     assertTrue(lease.leftNanos(0) > 0);

@@ -10,9 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,12 +74,12 @@ class ReplicaTest {
 
   private Replica replica() {
     return new Replica(
-        new Replica.Options(1, 1, true, 8, 1_000, RETRY, 1_000, 10_000, this::share, 1),
+        Plain.options(1, 1, true, 8, 1_000, RETRY, 1_000, 10_000, this::share, 1),
         Ballot.ZERO,
         members(3),
         new Grants(1, 1, Long.MIN_VALUE),
-        WallClocks.unused(),
-        Shortages.unused(),
+        Plain.wallClocks(),
+        Plain.shortages(),
         new ElectionLimit(1),
         Labels.NONE);
   }

@@ -7,6 +7,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -373,7 +374,7 @@ final class ScriptedCluster {
     for (String payload : words.subList(1, words.size())) {
       byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
       proposals.add(
-          new Event.Proposal(TestUser.caller(payload), 1001, fence, bytes, deadline, patience));
+          Plain.proposal(TestUser.caller(payload), 1001, fence, bytes, deadline, patience));
     }
     testNode(words).step(new Event.Propose(proposals), now);
   }

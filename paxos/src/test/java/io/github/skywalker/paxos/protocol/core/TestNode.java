@@ -4,9 +4,8 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,8 +89,8 @@ final class TestNode {
             promised,
             founding,
             grants,
-            WallClocks.unused(),
-            Shortages.unused(),
+            Plain.wallClocks(),
+            Plain.shortages(),
             new ElectionLimit(1),
             Labels.NONE);
     List<Outcome> replayed = new ArrayList<>();

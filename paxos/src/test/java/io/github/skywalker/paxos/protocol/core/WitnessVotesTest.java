@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ class WitnessVotesTest {
         new TestNode(
             3,
             founding,
-            boot -> new Replica.Options(3, boot, true, 32, 1000, RETRY, 0, 1000, () -> 0, 3),
+            boot -> Plain.options(3, boot, true, 32, 1000, RETRY, 0, 1000, () -> 0, 3),
             new TestNode.Watcher() {
               @Override
               public void sends(TestNode from, int to, Message message) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.Advance;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats.GroupProgress;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ class GroupReportsTest {
   }
 
   private static GroupProgress state(int group, long chosenUpTo) {
-    return new GroupProgress(group, chosenUpTo, Participation.VOTES);
+    return Plain.progress(group, chosenUpTo, Participation.VOTES);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.protocol.heartbeats;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Plain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ class HeartbeatsTest {
           PERIOD,
           1,
           new Grants(1, 1, Long.MIN_VALUE),
-          WallClocks.unused());
+          Plain.wallClocks());
 
   private Heartbeats.Heartbeat beat(long now) {
     return heartbeats.beat(now).get(PEER);
@@ -32,7 +33,9 @@ class HeartbeatsTest {
 
   private void acknowledge(Heartbeats.Heartbeat beat) {
     heartbeats.granted(
-        PEER, new Heartbeats.Grant(beat.sentNanos(), 1, 10, STAMP, beat.changeNumber()), 1_000_000);
+        PEER,
+        new Heartbeats.Grant(beat.sentNanos(), 1, 10, STAMP, beat.changeNumber(), 0),
+        1_000_000);
   }
 
   /** The periods, out of a number of them, in which all groups are repeated and acknowledged. */
@@ -52,23 +55,23 @@ class HeartbeatsTest {
   @Test
   void onlyAnswersToThisProcessTellTheRoundTrip() {
     heartbeats.connected(PEER, 0);
-    heartbeats.granted(PEER, new Heartbeats.Grant(900, 0, 10, STAMP, 0), 1_000);
-    heartbeats.granted(PEER, new Heartbeats.Grant(5_000, 1, 10, STAMP, 0), 1_000);
+    heartbeats.granted(PEER, new Heartbeats.Grant(900, 0, 10, STAMP, 0, 0), 1_000);
+    heartbeats.granted(PEER, new Heartbeats.Grant(5_000, 1, 10, STAMP, 0, 0), 1_000);
     assertEquals(0, heartbeats.roundTrips().toMajority());
-    heartbeats.granted(PEER, new Heartbeats.Grant(970, 1, 10, STAMP, 0), 1_000);
+    heartbeats.granted(PEER, new Heartbeats.Grant(970, 1, 10, STAMP, 0, 0), 1_000);
     assertEquals(30, heartbeats.roundTrips().toMajority());
   }
 
   @Test
   void newsOfAGroupIsRepeatedUntilItIsAcknowledged() {
     heartbeats.connected(PEER, 0);
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(8, 80, Participation.LEARNS));
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 71, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(8, 80, Participation.LEARNS));
+    heartbeats.groups().changed(Plain.progress(7, 71, Participation.VOTES));
     List<Heartbeats.GroupProgress> news =
         List.of(
-            new Heartbeats.GroupProgress(8, 80, Participation.LEARNS),
-            new Heartbeats.GroupProgress(7, 71, Participation.VOTES));
+            Plain.progress(8, 80, Participation.LEARNS),
+            Plain.progress(7, 71, Participation.VOTES));
     assertEquals(news, beat(1).progress());
     Heartbeats.Heartbeat again = beat(2);
     assertEquals(news, again.progress());
@@ -83,10 +86,9 @@ class HeartbeatsTest {
   @Test
   void anEndedGroupIsReportedOverEachNewConnection() {
     heartbeats.connected(PEER, 0);
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.ENDED));
-    List<Heartbeats.GroupProgress> end =
-        List.of(new Heartbeats.GroupProgress(7, 70, Participation.ENDED));
+    heartbeats.groups().changed(Plain.progress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(7, 70, Participation.ENDED));
+    List<Heartbeats.GroupProgress> end = List.of(Plain.progress(7, 70, Participation.ENDED));
     assertEquals(end, beat(1).progress());
     acknowledge(beat(1));
     assertEquals(List.of(), beat(2).progress());
@@ -96,19 +98,19 @@ class HeartbeatsTest {
 
   @Test
   void theOldestOfTooManyEndedGroupsIsForgotten() {
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(0, 1, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(0, 1, Participation.VOTES));
     for (int group = 1; group <= GroupReports.MAX_ENDED + 1; group++) {
-      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.ENDED));
+      heartbeats.groups().changed(Plain.progress(group, 1, Participation.ENDED));
     }
     heartbeats.connected(PEER, 0);
     List<Heartbeats.GroupProgress> first = beat(0).progress();
-    assertEquals(new Heartbeats.GroupProgress(0, 1, Participation.VOTES), first.get(0));
-    assertEquals(new Heartbeats.GroupProgress(2, 1, Participation.ENDED), first.get(1));
+    assertEquals(Plain.progress(0, 1, Participation.VOTES), first.get(0));
+    assertEquals(Plain.progress(2, 1, Participation.ENDED), first.get(1));
   }
 
   @Test
   void allGroupsAreRepeatedOnceInAPeriod() {
-    heartbeats.groups().changed(new Heartbeats.GroupProgress(7, 70, Participation.VOTES));
+    heartbeats.groups().changed(Plain.progress(7, 70, Participation.VOTES));
     heartbeats.connected(PEER, 0);
     acknowledge(beat(0));
     int refreshes = refreshes(20).size();
@@ -119,7 +121,7 @@ class HeartbeatsTest {
   @Test
   void moreGroupsLengthenTheRefreshPeriod() {
     for (int group = 0; group < 5_000; group++) {
-      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
+      heartbeats.groups().changed(Plain.progress(group, 1, Participation.VOTES));
     }
     heartbeats.connected(PEER, 0);
     acknowledge(beat(0));
@@ -129,7 +131,7 @@ class HeartbeatsTest {
 
   @Test
   void aPeerThatIsConnectedAndHeardFromCanSucceedAMaster() {
-    Heartbeats.Heartbeat asked = new Heartbeats.Heartbeat(0, 0, List.of(), -3);
+    Heartbeats.Heartbeat asked = Plain.heartbeat(0, 0, List.of(), -3);
     heartbeats.connected(PEER, 0);
     assertEquals(Map.of(), heartbeats.successors(1), "it was not heard from");
     heartbeats.answer(PEER, 1, asked, 1);
@@ -137,7 +139,7 @@ class HeartbeatsTest {
     assertEquals(Map.of(), heartbeats.successors(1 + LEASE));
     heartbeats.answer(PEER, 1, asked, 2);
     assertEquals(Map.of(PEER, -3), heartbeats.successors(2));
-    heartbeats.answer(PEER, 1, new Heartbeats.Heartbeat(0, 0, List.of(), Heartbeats.CLOSING), 2);
+    heartbeats.answer(PEER, 1, Plain.heartbeat(0, 0, List.of(), Heartbeats.CLOSING), 2);
     assertEquals(Map.of(), heartbeats.successors(2), "it closes");
     heartbeats.answer(PEER, 1, asked, 2);
     heartbeats.disconnected(PEER, 2);
@@ -147,7 +149,7 @@ class HeartbeatsTest {
   @Test
   void manyGroupsAreNotRepeatedUntilALaterHeartbeatShowsThatTheyWereLost() {
     for (int group = 0; group < 100; group++) {
-      heartbeats.groups().changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
+      heartbeats.groups().changed(Plain.progress(group, 1, Participation.VOTES));
     }
     heartbeats.connected(PEER, 0);
     assertEquals(100, beat(1).progress().size());
@@ -160,6 +162,6 @@ class HeartbeatsTest {
     assertEquals(100, repeated.progress().size());
 
     acknowledge(repeated);
-    assertEquals(new Heartbeats.Heartbeat(4, 100, List.of()), beat(4));
+    assertEquals(Plain.heartbeat(4, 100, List.of()), beat(4));
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.paxos.MessageSamples;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
@@ -100,15 +101,15 @@ class MessageCodecTest {
             5,
             3,
             List.of(
-                new Heartbeats.GroupProgress(1, 10, Participation.LEARNS),
-                new Heartbeats.GroupProgress(
+                Plain.progress(1, 10, Participation.LEARNS),
+                Plain.progress(
                     2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
             List.of(new Heartbeats.Advance(3, 30, 0), new Heartbeats.Advance(4, 1L << 40, 0)),
             -1,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
             new MasterReport(7, Set.of(2, 3)));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));
-    Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
+    Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3, 0);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));
   }
 
