@@ -171,7 +171,7 @@ public final class ApplyQueue {
    * contain keeps its state, because it has not executed any value yet.
    *
    * @param time the time of the group at that instance: {@link BuiltInState#time}
-   * @param trusted whether the results of {@link StateMachine#executedUpTo} are correct. They may
+   * @param trusted whether the results of {@code StateMachine.executedUpTo} are correct. They may
    *     be wrong if the process has crashed while the machines were loading a checkpoint.
    */
   public synchronized void restore(
