@@ -482,7 +482,7 @@ public final class NodeOptions {
    * others wait, and those with a waiting request go first. Without this limit, thousands of groups
    * that lose their master together would delay each other until every election times out.
    *
-   * <p>Default: 256. Lower it if elections keep failing on nodes that are short of processor time.
+   * <p>Default: 256. While many ballots fail, the node uses a lower number by itself.
    */
   public int maxContendingGroups() {
     return values.maxContendingGroups;

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -10,6 +12,11 @@ import java.util.Set;
  *
  * <p>The groups beyond the limit wait in a queue. As soon as a group has finished, the first one in
  * the queue takes its place. Groups in which a request waits come first.
+ *
+ * <p>A limit that suits fast nodes can be too high for slow ones, whose ballots would then fail for
+ * ever. So each failed ballot lowers the limit, and each finished attempt raises it again. It falls
+ * while more than a quarter of the attempts end in a failed ballot. A group without a majority
+ * begins no ballot, so it does not lower the limit.
  *
  * <p>Thread: any.
  */
@@ -25,7 +32,15 @@ public final class ElectionLimit {
     void turnBegins();
   }
 
+  /** Failed ballots do not lower the limit below this number. */
+  private static final int LEAST = 8;
+
+  private static final int PLACES_OF_A_FAILURE = 4;
+
   private final int most;
+
+  /** The present limit. */
+  private int allowed;
 
   /** The number of groups that contend, or that have their turn and have not begun yet. */
   private int present;
@@ -39,10 +54,11 @@ public final class ElectionLimit {
   /**
    * Makes a limit.
    *
-   * @param most the number of groups that may contend at the same time
+   * @param most the highest number of groups that may contend at the same time
    */
   public ElectionLimit(int most) {
     this.most = most;
+    this.allowed = most;
   }
 
   /**
@@ -52,7 +68,7 @@ public final class ElectionLimit {
    * @return whether the group may contend now
    */
   synchronized boolean enter(Candidate group) {
-    if (present < most) {
+    if (present < allowed) {
       present++;
       return true;
     }
@@ -76,18 +92,23 @@ public final class ElectionLimit {
     }
   }
 
-  /** A group has finished. Its place passes to the first one in the queue. */
+  /** A ballot has failed, before or after it was prepared. */
+  synchronized void failed() {
+    allowed = Math.max(Math.min(most, LEAST), allowed - PLACES_OF_A_FAILURE);
+  }
+
+  /** A group has finished. The free places pass to the first ones in the queue. */
   void leave() {
-    Candidate next;
+    List<Candidate> next = new ArrayList<>();
     synchronized (this) {
-      var waiting = (urgent.isEmpty() ? queue : urgent).iterator();
-      if (!waiting.hasNext()) {
-        present--;
-        return;
+      present--;
+      allowed = allowed < most ? allowed + 1 : most;
+      for (; present < allowed && !(urgent.isEmpty() && queue.isEmpty()); present++) {
+        var waiting = (urgent.isEmpty() ? queue : urgent).iterator();
+        next.add(waiting.next());
+        waiting.remove();
       }
-      next = waiting.next();
-      waiting.remove();
     }
-    next.turnBegins();
+    next.forEach(Candidate::turnBegins);
   }
 }

@@ -253,6 +253,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** A ballot has failed. The delay until the next one grows with each failure in a row. */
   void failed(long now) {
+    electionLimit.failed();
     failures = Math.min(failures + 1, MAX_FAILURES);
     set(options.retryNanos() + (delay() << (failures - 1)), now);
   }

@@ -14,6 +14,8 @@ import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the queue of groups that want to contend, when only two may do so at the same time. */
@@ -66,6 +68,23 @@ class ElectionTimerTest {
             electionLimit);
     timer.onTurn(() -> woken.add(timer));
     return timer;
+  }
+
+  @Test
+  void failedBallotsLowerTheLimitAndFinishedAttemptsRaiseItAgain() {
+    ElectionLimit limit = new ElectionLimit(16);
+    AtomicInteger turns = new AtomicInteger();
+    IntStream.range(0, 100).forEach(each -> limit.failed());
+    int entered = 0;
+    for (int group = 0; group < 100; group++) {
+      entered += limit.enter(turns::incrementAndGet) ? 1 : 0;
+    }
+    assertEquals(8, entered);
+
+    IntStream.range(0, 8).forEach(each -> limit.leave());
+    assertEquals(16, turns.get());
+    limit.leave();
+    assertEquals(17, turns.get(), "the limit does not rise above the option");
   }
 
   @Test
