@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -174,6 +175,10 @@ public final class HookedWorld implements World {
   Ballot ballotOfVote(int group) throws Exception {
     TestCluster.await(() -> votes.containsKey(group));
     return ((Message.Accepted) MessageCodec.read(votes.get(group))).ballot();
+  }
+
+  List<RunLoop> loops() {
+    return List.copyOf(new TreeMap<>(loops).values());
   }
 
   /** Returns a loop of the node by its name. */

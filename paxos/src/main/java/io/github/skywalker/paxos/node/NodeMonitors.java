@@ -5,6 +5,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
 import io.github.skywalker.paxos.controllers.disk.WitnessLog;
+import io.github.skywalker.paxos.controllers.health.Absence;
 import io.github.skywalker.paxos.controllers.health.CertificateCheck;
 import io.github.skywalker.paxos.controllers.health.GroupTotals;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
@@ -19,6 +20,7 @@ import io.github.skywalker.paxos.controllers.masters.LinkWatch;
 import io.github.skywalker.paxos.controllers.time.TimeCheck;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
@@ -86,6 +88,9 @@ public final class NodeMonitors {
 
   private final WorkList withWarnings;
 
+  private final Heartbeats heartbeats;
+  private final Absence absence;
+
   /** The last result of {@link HealthCheck#isCatchingUp}. */
   private volatile boolean isCatchingUp = true;
 
@@ -106,6 +111,8 @@ public final class NodeMonitors {
     this.log = resources.storage().log();
     this.backlogs = services.limits().backlogs();
     this.groups = groups;
+    this.heartbeats = peers.heartbeats;
+    this.absence = new Absence(heartbeats.leaseNanos());
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
     this.certificate =
         new CertificateCheck(
@@ -248,7 +255,9 @@ public final class NodeMonitors {
 
   /** Called after each heartbeat. Thread: heartbeat loop. */
   void check() {
-    links.check(isCatchingUp);
+    long now = clock.nanos();
+    absence.beat(!heartbeats.reports(now).isEmpty(), now);
+    links.check(isCatchingUp || absence.isCatchingUp());
     time.check();
     certificate.check();
     if (isExamining.compareAndSet(false, true)) {
@@ -264,6 +273,7 @@ public final class NodeMonitors {
     }
     long began = clock.nanos();
     isCatchingUp = health.isCatchingUp();
+    absence.check(health::lacksOverdueValues, began);
     service.check();
     start.check();
     warningLog.check();

@@ -229,6 +229,17 @@ public final class HealthCheck {
     return !hasBeenFit && (ofNode() != null || suspects.findFirst(lagging).isPresent());
   }
 
+  /** Whether working machines have not executed a value that a peer reported a lease ago. */
+  public boolean lacksOverdueValues() {
+    long now = clock.nanos();
+    return suspects
+        .findFirst(
+            id ->
+                Optional.ofNullable(groups.get(id))
+                    .filter(each -> peerReplicas.isOverdue(each, now)))
+        .isPresent();
+  }
+
   /** Returns the number of groups that refuse all requests on this node. */
   int stoppedGroups() {
     return (int) suspects().stream().filter(group -> group.life().isStopped()).count();

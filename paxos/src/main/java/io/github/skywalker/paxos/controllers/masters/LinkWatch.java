@@ -90,7 +90,7 @@ public final class LinkWatch {
   /**
    * Examines the reports. Called after each heartbeat.
    *
-   * @param isCatchingUp whether this node has not caught up since its start
+   * @param isCatchingUp whether this node has not caught up since its start or its last absence
    */
   public void check(boolean isCatchingUp) {
     long now = clock.nanos();

@@ -12,8 +12,8 @@ import java.util.Set;
  * @param delayMillis for each peer that answers much later than the others, the time beyond its
  *     usual round trip
  * @param isSlow whether the node's peers have found it slow, at present or a short time ago
- * @param isCatchingUp whether the node has not caught up since its start while no link between
- *     other nodes is cut, or has received large amounts of missing data within a lease
+ * @param isCatchingUp whether the node has not caught up since its start or absence while no link
+ *     between other nodes is cut, or has received large amounts of missing data within a lease
  * @param roundTripMicros the round trips to those reached peers that are measured; positive
  */
 public record LinkReport(
