@@ -136,13 +136,13 @@ final class InlineWork {
     }
   }
 
-  /** See {@link InlineRunner#offer}. */
+  /** See {@link io.github.skywalker.util.InlineRunner#offer}. */
   @NotInlined
   boolean offer(Guest guest) {
     return ownWork.isShort() && System.nanoTime() - lightFrom >= 0 && take(guest);
   }
 
-  /** See {@link InlineRunner#noteHighLoad}. */
+  /** See {@link io.github.skywalker.util.InlineRunner#noteHighLoad}. */
   void noteHighLoad() {
     lightFrom = System.nanoTime() + HIGH_LOAD_NANOS;
   }
