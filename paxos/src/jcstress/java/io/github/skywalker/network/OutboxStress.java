@@ -17,8 +17,9 @@ import org.openjdk.jcstress.infra.results.I_Result;
 /** The outbox of a connection, between the threads that send and the network loop. */
 public class OutboxStress {
 
-  private static final Envelope MESSAGE =
-      Envelope.newBuilder().setGroup(1).setLearn(Learn.newBuilder().setFrom(7)).build();
+  private static final OutgoingMessage MESSAGE =
+      OutgoingMessage.of(
+          Envelope.newBuilder().setGroup(1).setLearn(Learn.newBuilder().setFrom(7)).build());
 
   private OutboxStress() {}
 
@@ -54,12 +55,12 @@ public class OutboxStress {
 
     @Actor
     public void one() {
-      outbox.offer(MESSAGE);
+      outbox.offer(MESSAGE, false);
     }
 
     @Actor
     public void other() {
-      outbox.offer(MESSAGE);
+      outbox.offer(MESSAGE, false);
     }
 
     @Actor
@@ -87,7 +88,7 @@ public class OutboxStress {
     }
 
     private void offer() {
-      if (outbox.offer(MESSAGE) != null) {
+      if (outbox.offer(MESSAGE, false) != null) {
         refused.incrementAndGet();
       }
     }

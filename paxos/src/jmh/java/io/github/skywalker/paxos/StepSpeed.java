@@ -4,13 +4,12 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,7 +70,7 @@ public class StepSpeed {
       int id = member.nodeId();
       replicas.add(
           new Replica(
-              new Replica.Options(
+              Plain.options(
                   id,
                   1,
                   false,
@@ -85,13 +84,13 @@ public class StepSpeed {
               Ballot.ZERO,
               Membership.founding(members),
               new Grants(id, 1, Long.MIN_VALUE),
-              WallClocks.unused(),
-              Shortages.unused(),
+              Plain.wallClocks(),
+              Plain.shortages(),
               new ElectionLimit(1),
               Labels.NONE));
     }
     Event.Proposal proposal =
-        new Event.Proposal(CALLER, MACHINE, 0, new byte[VALUE_BYTES], FAR_NANOS, FAR_NANOS);
+        Plain.proposal(CALLER, MACHINE, 0, new byte[VALUE_BYTES], FAR_NANOS, FAR_NANOS);
     proposals = Collections.nCopies(entries, proposal);
     instance();
     while (replicas.get(2).chosenUpTo() == 0) {

@@ -13,12 +13,11 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
+import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import java.util.List;
@@ -55,12 +54,12 @@ public class ProposalsStress {
     GroupView view =
         new GroupView(
             new Replica(
-                new Replica.Options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
+                Plain.options(1, 1, true, 8, 10_000, 100, 0, 1_000, () -> 0, 1),
                 Ballot.ZERO,
                 ALONE,
                 new Grants(1, 1, Long.MIN_VALUE),
-                WallClocks.unused(),
-                Shortages.unused(),
+                Plain.wallClocks(),
+                Plain.shortages(),
                 new ElectionLimit(1),
                 Labels.NONE));
     RequestBounds ofNode = new RequestBounds("proposals on this node", 100, 1 << 20);
