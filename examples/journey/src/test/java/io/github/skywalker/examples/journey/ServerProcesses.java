@@ -10,6 +10,7 @@ import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,9 @@ final class ServerProcesses implements AutoCloseable {
   static final int GROUPS = 2;
 
   private static final int CHECKPOINT_INSTANCES = 300;
+
+  /** A server that is paused for longer closes the connections of its clients. */
+  Duration lease = Duration.ofSeconds(1);
 
   private final Path directory;
   private final ServiceProcesses processes;
@@ -57,7 +61,9 @@ final class ServerProcesses implements AutoCloseable {
     List<String> words = new ArrayList<>(List.of("server", "--id", Integer.toString(node)));
     words.addAll(List.of(role));
     words.addAll(List.of("--data", dataOf(node).toString()));
-    words.addAll(List.of("--groups", Integer.toString(GROUPS), "--lease-ms", "1000"));
+    words.addAll(
+        List.of(
+            "--groups", Integer.toString(GROUPS), "--lease-ms", Long.toString(lease.toMillis())));
     words.addAll(List.of("--checkpoint-instances", Integer.toString(CHECKPOINT_INSTANCES)));
     words.addAll(List.of("--kept-instances", "0"));
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);

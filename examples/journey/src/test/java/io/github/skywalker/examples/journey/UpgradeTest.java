@@ -11,6 +11,7 @@ import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +56,7 @@ class UpgradeTest {
   @BeforeEach
   void findAddresses() throws IOException {
     processes = new ServerProcesses(directory, 4);
+    processes.lease = Duration.ofSeconds(3); // A starting JVM can keep the others from running.
     servers = new Servers(processes.addresses(1, 2, 3), RedisClient::connect);
     state = new ClusterState(processes, servers);
   }
@@ -84,7 +86,7 @@ class UpgradeTest {
       restart(load, 2, HAS_NEW_FORMAT ? PRESENT : released);
       assertReplicasAreEqual(load);
       load.stop();
-      assertEquals(List.of(), load.failures());
+      assertEquals(List.of(), load.failures(), processes::logs);
       load.assertThere(servers);
     }
 
@@ -155,7 +157,7 @@ class UpgradeTest {
   private void awaitWrites(Load load) throws InterruptedException {
     long written = load.written();
     processes.await("writes", () -> load.written() > written + 20);
-    assertEquals(List.of(), load.failures());
+    assertEquals(List.of(), load.failures(), processes::logs);
   }
 
   /** Pauses the load, and compares the keys that each server reads from its own state. */
