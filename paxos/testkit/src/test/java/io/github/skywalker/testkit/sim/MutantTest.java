@@ -95,6 +95,7 @@ class MutantTest {
   private static void findByKnownSeeds(Mutant mutant, MutantLoader loader) throws Exception {
     for (Seed seed : mutant.seeds()) {
       if (failureOf(loader, seed) != null) {
+        assertPassesWithoutVariant(seed);
         return;
       }
     }
@@ -104,12 +105,15 @@ class MutantTest {
     if (found.failure == null) {
       fail("not found by " + mutant.seeds() + ", nor by the first " + most + " seeds");
     }
-    assertNull(
-        Scenarios.failureOf(found.seed.toString()), found.seed + " also fails without the variant");
+    assertPassesWithoutVariant(found.seed);
     REPORT.add("  " + mutant + ": found by seed " + found.seed + ", not by " + mutant.seeds());
     if (NOTED) {
       Mutants.replaceSeeds(mutant, found.seed);
     }
+  }
+
+  private static void assertPassesWithoutVariant(Seed seed) {
+    assertNull(Scenarios.failureOf(seed.toString()), seed + " also fails without the variant");
   }
 
   private static void findFromSeveralStarts(Mutant mutant, MutantLoader loader) throws Exception {

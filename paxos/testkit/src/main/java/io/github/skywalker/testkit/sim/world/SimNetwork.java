@@ -15,6 +15,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.simulation.Scheduler;
 import java.util.Arrays;
 import java.util.Collection;
@@ -366,9 +367,12 @@ public final class SimNetwork implements Network {
             .setBoot(boot)
             .setHost(self.host())
             .setPort(self.port());
-    return process.host().swarm().tellsStarts
-        ? hello.setStart(admission.introduce(toNode)).build()
-        : hello.build();
+    StartRecord.Builder start = admission.introduce(toNode).toBuilder();
+    if (!process.host().swarm().tellsStarts) {
+      // The formats remain, because a node refuses a peer that names none.
+      start.clearId().clearEarlier().clearMore().clearRecoveredBatch();
+    }
+    return hello.setStart(start).build();
   }
 
   private static Hello refusal(Admission.Verdict verdict) {

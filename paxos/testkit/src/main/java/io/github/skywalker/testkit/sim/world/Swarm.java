@@ -131,7 +131,10 @@ public final class Swarm {
   /** The mean number of writes after which a crash hits a write in progress. */
   public final int writesForOneCrash;
 
-  /** Whether nodes send the id of their start to each other, as they do since format 2. */
+  /**
+   * Whether nodes send the ids of their starts to each other. Without them, a directory that was
+   * put back is admitted, as it is in format 1.
+   */
   final boolean tellsStarts;
 
   public final long checkpointInstances;
