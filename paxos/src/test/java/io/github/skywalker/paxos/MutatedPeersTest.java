@@ -65,6 +65,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
@@ -367,6 +368,25 @@ final class MutatedPeersTest {
     @Override
     public RunLoop loop(String name) {
       return loop;
+    }
+
+    @Override
+    public RunLoop onDemandLoop(String name) {
+      return loop;
+    }
+
+    @Override
+    public Executor subscribers() {
+      return loop;
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long nanos) {
+      long end = loop.nanos() + nanos;
+      while (!future.isDone() && loop.nanos() < end) {
+        loop.advance(Math.min(end - loop.nanos(), Duration.ofMillis(10).toNanos()));
+      }
+      return future.isDone();
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -138,6 +139,25 @@ final class TakeoverTest {
     @Override
     public RunLoop loop(String name) {
       return loop;
+    }
+
+    @Override
+    public RunLoop onDemandLoop(String name) {
+      return loop;
+    }
+
+    @Override
+    public Executor subscribers() {
+      return loop;
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long nanos) {
+      long end = loop.nanos() + nanos;
+      while (!future.isDone() && loop.nanos() < end) {
+        loop.advance(Math.min(end - loop.nanos(), Duration.ofMillis(10).toNanos()));
+      }
+      return future.isDone();
     }
 
     @Override

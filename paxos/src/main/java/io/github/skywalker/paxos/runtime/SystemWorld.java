@@ -6,6 +6,7 @@ import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.NettyAddress;
 import io.github.skywalker.network.SocketLoop;
+import io.github.skywalker.network.feed.SubscriberThreads;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.index.LevelDbIndex;
@@ -14,6 +15,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Crew;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.OnDemandLoop;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadLoop;
@@ -24,7 +26,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The clock, threads, file system and network of this computer. */
 public final class SystemWorld implements World {
@@ -66,6 +74,28 @@ public final class SystemWorld implements World {
     List<TaskLoop> crew = Crew.start(owner + "-machines", roles.size());
     guests.addAll(crew);
     return crew;
+  }
+
+  @Override
+  public RunLoop onDemandLoop(String name) {
+    return new OnDemandLoop(name, Clock.SYSTEM, Duration.ofSeconds(5));
+  }
+
+  @Override
+  public Executor subscribers() {
+    return new SubscriberThreads(Clock.SYSTEM);
+  }
+
+  @Override
+  public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    try {
+      future.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | CancellationException failed) {
+      return true;
+    } catch (TimeoutException late) {
+      return false;
+    }
   }
 
   @Override

@@ -3,27 +3,22 @@ package io.github.skywalker.paxos.runtime;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.space.MachineShare;
 import io.github.skywalker.network.BoundAddress;
-import io.github.skywalker.network.feed.SubscriberThreads;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.OnDemandLoop;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * The clock, threads, disk and network of a node. In production, {@link SystemWorld} provides those
- * of the computer. The simulator replaces them, and runs all other code unchanged.
+ * of the computer. The simulator replaces them, and runs all other code unchanged. No default
+ * method may start a thread or wait in real time, because a simulated world would inherit that.
  */
 public interface World {
 
@@ -54,38 +49,20 @@ public interface World {
 
   /**
    * Creates a loop for the calls of operators. It has a thread only while it has work. The node
-   * never closes it, because those calls must also end after the node is closed. A world with
-   * simulated time must override this method.
+   * never closes it, because those calls must also end after the node is closed.
    */
-  default RunLoop onDemandLoop(String name) {
-    return new OnDemandLoop(name, clock(), Duration.ofSeconds(5));
-  }
+  RunLoop onDemandLoop(String name);
 
-  /**
-   * Creates the default executor of the subscribers of feeds. The node never closes it. A world
-   * with simulated time must override this method.
-   */
-  default Executor subscribers() {
-    return new SubscriberThreads(clock());
-  }
+  /** Creates the default executor of the subscribers of feeds. The node never closes it. */
+  Executor subscribers();
 
   /**
    * Blocks a thread of the application, in a backup or in {@code close}, until a future is done or
-   * a time has passed. A world with simulated time must override this method, and run its events
-   * meanwhile.
+   * a time has passed. A world with simulated time runs its events meanwhile.
    *
    * @return whether the future is done; it may have failed
    */
-  default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-    try {
-      future.get(nanos, TimeUnit.NANOSECONDS);
-      return true;
-    } catch (ExecutionException | CancellationException failed) {
-      return true;
-    } catch (TimeoutException late) {
-      return false;
-    }
-  }
+  boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
 
   /** Starts a loop that can also serve the network. The node closes it. */
   RunLoop networkLoop(String name, Duration polling) throws IOException;

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +157,25 @@ public final class SimulatedNode {
       @Override
       public RunLoop loop(String name) {
         return under.loop(name);
+      }
+
+      @Override
+      public RunLoop onDemandLoop(String name) {
+        return under.loop(name);
+      }
+
+      @Override
+      public Executor subscribers() {
+        return under.loop("subscribers");
+      }
+
+      /** The simulator has one thread, so a future cannot complete while that thread waits. */
+      @Override
+      public boolean await(CompletableFuture<?> future, long nanos) {
+        if (!future.isDone()) {
+          throw new IllegalStateException("A call of a simulated node must not block");
+        }
+        return true;
       }
 
       @Override

@@ -165,7 +165,6 @@ public final class ReleaseOperator {
 
   /** Asks a node to raise the version, unless it would pass the call on to another node. */
   public void raise(Host host, ReferenceExecution group) {
-    // A managed node passes such a call on with a real thread, which the simulator cannot control.
     if (swarm.seed.scenario().isManaged() && !isMember(host, group.group().group())) {
       return;
     }

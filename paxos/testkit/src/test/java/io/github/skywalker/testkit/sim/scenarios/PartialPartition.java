@@ -2,7 +2,6 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
-import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.testkit.sim.loads.Masters;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Payload;
@@ -134,9 +133,13 @@ final class PartialPartition {
             health.warnings().size() == warnings.size() + script.hosts.size() - serving.size()
                 && warnings.stream().allMatch(health.toString()::contains),
             "node " + host.id() + " lacks a warning");
-        // A real thread answers. No simulated time may pass meanwhile, or runs would differ.
-        StopCheck stop = Script.node(host).control().checkStop(host.id()).join();
-        expect(script.hosts.size() > 3 || !stop.isSafe(), "the only bridge may be stopped");
+        script
+            .call("the check of a stop", () -> Script.node(host).control().checkStop(host.id()))
+            .ifPresent(
+                stop ->
+                    expect(
+                        script.hosts.size() > 3 || !stop.isSafe(),
+                        "the only bridge may be stopped"));
       }
     }
   }

@@ -61,10 +61,7 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
   private final ScratchDirectory scratch = new ScratchDirectory();
   private final Path directory = scratch.fresh();
 
-  /**
-   * The node that has taken the last checkpoint of each group. It is called directly, because the
-   * calls of a backup between nodes use a real thread.
-   */
+  /** The node that has taken the last checkpoint of each group. It is called directly. */
   private final Map<Integer, Node> holders = new HashMap<>();
 
   /*

@@ -138,7 +138,6 @@ final class SlowLink {
     Node node = Script.node(writer);
     int group = groupOfAnotherMaster();
     Master before = node.master(group).orElseThrow();
-    // The call for the cluster would continue on a real thread.
     Host master = script.hosts.get(before.member().nodeId() - 1);
     var unused = Script.node(master).control().local().moveMaster(group, lagging.id());
     script.await(
