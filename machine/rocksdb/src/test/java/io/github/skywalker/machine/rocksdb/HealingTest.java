@@ -326,15 +326,18 @@ class HealingTest {
       server.requireNoRepair();
     }
 
-    resolveFor(isMajorityWrong ? minority : servers.get(0));
+    Server named = isMajorityWrong ? minority : servers.get(1);
+    resolveFor(named);
 
     wrong.forEach(server -> server.awaitRepair(RepairCause.DIFFERENT_STATE));
     requireAllKeys();
     for (Server server : servers) {
       assertEquals("", server.ask("has", "wrong"));
-      assertEquals(wrong.contains(server), Files.exists(server.ofGroup("suspect/manifest")));
       server.await("skywalker", "dispute " + group, "0 No different digests.*");
     }
+    // Rule H9: a restarted right server also fetches the state, unless it has a new digest.
+    wrong.forEach(server -> assertTrue(Files.exists(server.ofGroup("suspect/manifest"))));
+    assertFalse(Files.exists(named.ofGroup("suspect/manifest")));
   }
 
   /* A shortage. */
