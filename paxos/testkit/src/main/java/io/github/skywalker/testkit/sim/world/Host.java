@@ -523,7 +523,7 @@ public final class Host {
 
   /** Lets no write of the log begin or end before a true time. */
   public void hangUntil(long time) {
-    hangsUntil = time;
+    hangsUntil = Math.max(hangsUntil, time); // A write that hangs already does not end sooner.
   }
 
   /** Whether the disk has hung within some time before now. */
