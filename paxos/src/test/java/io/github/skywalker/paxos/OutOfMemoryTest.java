@@ -51,7 +51,8 @@ final class OutOfMemoryTest {
     List<String> lines = Files.readAllLines(log);
     assertEquals(
         1, lines.stream().filter(line -> line.contains("has run out of memory. ")).count());
-    assertEquals(1, lines.stream().filter(line -> line.startsWith("listener: ")).count());
+    assertEquals(
+        1, lines.stream().filter(line -> line.startsWith("listener: ")).count(), lines::toString);
   }
 
   private static boolean isLogged(Path log, String text) {
