@@ -284,7 +284,7 @@ final class NodeTest {
     }
   }
 
-  private static boolean decidesProposals(Outcome outcome) {
+  static boolean decidesProposals(Outcome outcome) {
     return outcome instanceof Outcome.Decided decided && !decided.value().entries().isEmpty();
   }
 

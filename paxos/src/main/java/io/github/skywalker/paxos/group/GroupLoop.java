@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
@@ -423,7 +424,13 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
       }
     } finally {
       Event halt = new Event.Halt("a step failed: " + fault);
-      carryOut(halt, replica.step(halt, clock.nanos()), null);
+      Ready last = replica.step(halt, clock.nanos());
+      try {
+        carryOut(halt, last, null);
+      } catch (RuntimeException | Error again) {
+        FaultReport.report(log, again);
+        tell(last); // No later step repeats the halt, or the answers to the waiting callers.
+      }
     }
   }
 

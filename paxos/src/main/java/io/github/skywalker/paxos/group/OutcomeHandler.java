@@ -70,6 +70,9 @@ final class OutcomeHandler implements Outcome.Handler {
 
   private boolean machinesTrusted;
 
+  /** Whether the halt was reported. If its step has failed, the life does not know of it. */
+  private boolean hasHalted;
+
   /** Whether this node was a member after the last change. */
   private boolean isMember;
 
@@ -362,6 +365,7 @@ final class OutcomeHandler implements Outcome.Handler {
     if (!parts.life().view().hasTold()) {
       tellHalted(outcome.reason());
     }
+    hasHalted = true;
     applier
         .queue()
         .abandon(); // Values that are not in memory may never become readable in the log.
@@ -384,6 +388,9 @@ final class OutcomeHandler implements Outcome.Handler {
   }
 
   void tellHalted(String reason) {
+    if (hasHalted) {
+      return;
+    }
     tell(
         "group listener",
         options.groupListeners(),
