@@ -72,7 +72,7 @@ final class OperationTextsTest {
           run(cluster.node(0), "move-master", "orders", next));
       for (Node door : cluster.runningNodes()) {
         assertEquals(
-            "node " + next + " is already the master of group orders\n",
+            "node " + next + " is the master of group orders: the member leads already\n",
             run(door, "move-master", "orders", next));
       }
     }

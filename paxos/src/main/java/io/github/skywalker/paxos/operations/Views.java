@@ -4,7 +4,6 @@ import static io.github.skywalker.paxos.operations.RowLabels.cell;
 
 import com.google.common.collect.ObjectArrays;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.runtime.ControlRemarks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -137,10 +136,10 @@ final class Views {
   }
 
   static String movedMaster(List<Row> rows, String node, String group) {
-    boolean hasLed =
-        rows.stream().anyMatch(row -> row.text("detail").equals(ControlRemarks.LEADS_ALREADY));
-    String outcome = hasLed ? " is already the master of group " : " takes over group ";
-    return ifOk(rows, "node " + node + outcome + group);
+    String remark = rows.stream().map(row -> row.text("detail")).collect(Collectors.joining());
+    return remark.isEmpty()
+        ? ifOk(rows, "node " + node + " takes over group " + group)
+        : ifOk(rows, "node " + node + " is the master of group " + group + ": " + remark);
   }
 
   /** Returns a line for each row, with a prefix and the reason of the refusal. */

@@ -103,14 +103,7 @@ public final class Codecs<C, Q, R> {
    * @throws NodeException with the status of the proposal, if that has failed
    */
   public R result(ProposeResult proposal) {
-    try {
-      return result(proposal.outputBytes());
-    } catch (RefusedException refused) {
-      throw RefusedException.DISKS_ARE_FULL.equals(refused.getMessage())
-              && !proposal.detail().isEmpty()
-          ? new RefusedException(refused.getMessage() + ": " + proposal.detail())
-          : refused;
-    }
+    return decode(proposal.outputBytes(), proposal.detail());
   }
 
   /**
@@ -121,8 +114,12 @@ public final class Codecs<C, Q, R> {
    *     from an output, so it throws that exception for a query too.
    */
   public R result(byte[] answer) {
+    return decode(answer, "");
+  }
+
+  private R decode(byte[] answer, String detail) {
     if (startsWith(answer, refusalPrefix)) {
-      throw new RefusedException(new String(withoutPrefix(refusalPrefix, answer), UTF_8));
+      throw new RefusedException(new String(withoutPrefix(refusalPrefix, answer), UTF_8), detail);
     }
     if (!startsWith(answer, resultPrefix)) {
       throw new NoOutputException(

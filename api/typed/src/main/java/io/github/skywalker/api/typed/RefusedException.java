@@ -14,13 +14,14 @@ public final class RefusedException extends RuntimeException {
 
   /**
    * The reason for refusing a command that adds data while {@link
-   * io.github.skywalker.api.Execution#isDiskFull}. The caller also gets the contents of the disks.
-   *
-   * <p>This text is the code of that refusal, and is the same in all releases. A refusal has only
-   * its reason, which the groups store, and which programs have compiled in.
+   * io.github.skywalker.api.Execution#isDiskFull}. It is the same in all releases, because the
+   * groups store it.
    */
   public static final String DISKS_ARE_FULL =
       "The disks of the group are full; delete data, or enlarge the disks";
+
+  /** Null in an exception that version 0.6.0 has serialized. */
+  private final @Nullable String detail;
 
   /**
    * Creates a refusal.
@@ -29,6 +30,24 @@ public final class RefusedException extends RuntimeException {
    *     an exception without a message, gives a general text.
    */
   public RefusedException(@Nullable String reason) {
+    this(reason, "");
+  }
+
+  RefusedException(@Nullable String reason, String detail) {
     super(requireNonNullElse(reason, "The machine has refused the request"));
+    this.detail = detail;
+  }
+
+  /**
+   * Returns the {@linkplain io.github.skywalker.api.ProposeResult#detail remark of the node} on the
+   * refused command, which is usually empty. It names full disks of the group, and their contents.
+   */
+  public String detail() {
+    return requireNonNullElse(detail, "");
+  }
+
+  @Override
+  public String getLocalizedMessage() {
+    return getMessage() + (detail().isEmpty() ? "" : "; " + detail());
   }
 }

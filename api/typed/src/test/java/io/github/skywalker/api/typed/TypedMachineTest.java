@@ -169,19 +169,18 @@ class TypedMachineTest {
   }
 
   @Test
-  void onlyTheReleasedRefusalForFullDisksGetsTheirContents() {
-    String released = "The disks of the group are full; delete data, or enlarge the disks";
+  void eachRefusalKeepsItsReasonAndHasTheRemarkOfTheNodeInAField() {
+    for (String reason : List.of(RefusedException.DISKS_ARE_FULL, "no room for this order")) {
+      byte[] output = CODECS.encodeRefusal(new RefusedException(reason));
+      ProposeResult result = new ProposeResult(Status.OK, 1, output, Optional.empty(), "log 5 MiB");
 
-    assertEquals(released + ": state 5 MiB", refusalOnFullDisks(released));
-    assertEquals("no such key", refusalOnFullDisks("no such key"));
-  }
+      RefusedException refusal = assertThrows(RefusedException.class, () -> CODECS.result(result));
 
-  private static String refusalOnFullDisks(String reason) {
-    byte[] output = CODECS.encodeRefusal(new RefusedException(reason));
-    return refusal(
-        () ->
-            CODECS.result(
-                new ProposeResult(Status.OK, 1, output, Optional.empty(), "state 5 MiB")));
+      assertEquals(reason, refusal.getMessage());
+      assertEquals("log 5 MiB", refusal.detail());
+      assertTrue(refusal.toString().endsWith(reason + "; log 5 MiB"), refusal::toString);
+      assertEquals("", assertThrows(RefusedException.class, () -> CODECS.result(output)).detail());
+    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.typed.RefusedException;
-import io.github.skywalker.paxos.runtime.ControlRemarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +58,6 @@ class WordingTest {
   void onlyTextsThatThisVersionCannotChangeDecideAnything() throws IOException {
     assertEquals(
         Set.of(
-            "Codecs", // RefusedException.DISKS_ARE_FULL
-            "Views", // ControlRemarks.LEADS_ALREADY
             "Visits", // a refusal of version 0.2.0
             "Connection", // an alert of the JDK's TLS
             "Descriptors", // an error of the operating system
@@ -81,11 +78,10 @@ class WordingTest {
   }
 
   @Test
-  void theTextsThatReleasedProgramsCompareStay() {
+  void theTextThatReleasedProgramsCompareStays() {
     assertEquals(
         "The disks of the group are full; delete data, or enlarge the disks",
         RefusedException.DISKS_ARE_FULL);
-    assertEquals("the member leads already", ControlRemarks.LEADS_ALREADY);
   }
 
   @Test

@@ -30,7 +30,6 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.CallClock;
-import io.github.skywalker.paxos.runtime.ControlRemarks;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CheckStop;
@@ -298,7 +297,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                 !told.result.isOk()
                     ? completedFuture(told.result)
                     : told.by == nodeId
-                        ? completedFuture(withDetail(told.result, ControlRemarks.LEADS_ALREADY))
+                        ? completedFuture(withDetail(told.result, "the member leads already"))
                         : awaitLead(group, nodeId, deadline));
   }
 
