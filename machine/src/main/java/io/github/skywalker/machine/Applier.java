@@ -337,10 +337,7 @@ public final class Applier {
     // loaded.
     loading = true;
     try {
-      if (stopped) {
-        return false;
-      }
-      return pipeline.restore(instance, time, checkpoint, trusted);
+      return !stopped && pipeline.restore(instance, time, checkpoint, trusted);
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
       if (isDiscarding) {

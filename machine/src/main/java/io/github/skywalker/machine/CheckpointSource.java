@@ -38,4 +38,39 @@ public interface CheckpointSource {
   default void restoreFeed(FeedState feed) throws IOException {
     feed.clear();
   }
+
+  /**
+   * Returns a checkpoint that contains no machine, and no versions.
+   *
+   * @param areUsed the result of {@link #isUsed} for all machines
+   */
+  static CheckpointSource withoutMachines(boolean areUsed, byte @Nullable [] requests) {
+    return new CheckpointSource() {
+      @Override
+      public boolean contains(int machine) {
+        return false;
+      }
+
+      @Override
+      public boolean isUsed(int machine) {
+        return areUsed;
+      }
+
+      @Override
+      public byte @Nullable [] requests() {
+        return requests;
+      }
+
+      @Override
+      public void begin() {}
+
+      @Override
+      public Path directoryOf(int machine) {
+        throw new IllegalStateException("The checkpoint contains no machine");
+      }
+
+      @Override
+      public void end() {}
+    };
+  }
 }

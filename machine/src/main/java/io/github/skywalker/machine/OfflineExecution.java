@@ -3,7 +3,6 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.feed.FeedState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ public final class OfflineExecution {
   public OfflineExecution(
       int group, StateMachine machine, BuiltInState state, byte @Nullable [] requests)
       throws IOException {
-    this(group, List.of(machine), state, new OnlyRequests(requests));
+    this(group, List.of(machine), state, CheckpointSource.withoutMachines(true, requests));
   }
 
   /**
@@ -43,7 +42,8 @@ public final class OfflineExecution {
             group, all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
     this.state = state;
     try {
-      CheckpointSource source = checkpoint != null ? checkpoint : new OnlyRequests(null);
+      CheckpointSource source =
+          checkpoint != null ? checkpoint : CheckpointSource.withoutMachines(true, null);
       machines.restore(state.executedUpTo(), state.time(), state.versions(), source, false);
     } catch (ExecutionFailedException failed) {
       throw new IOException(failed.getMessage(), failed);
@@ -72,40 +72,5 @@ public final class OfflineExecution {
   /** Returns the call of a machine at which {@link #execute} has failed; null if there is none. */
   public @Nullable MachineFailure failure() {
     return failure;
-  }
-
-  /** A checkpoint without machines. */
-  private static final class OnlyRequests implements CheckpointSource {
-    private final byte @Nullable [] requests;
-
-    OnlyRequests(byte @Nullable [] requests) {
-      this.requests = requests;
-    }
-
-    @Override
-    public boolean contains(int machine) {
-      return false;
-    }
-
-    @Override
-    public boolean isUsed(int machine) {
-      return true;
-    }
-
-    @Override
-    public byte @Nullable [] requests() {
-      return requests;
-    }
-
-    @Override
-    public void begin() {}
-
-    @Override
-    public Path directoryOf(int machine) {
-      throw new IllegalStateException("The checkpoint contains no machine");
-    }
-
-    @Override
-    public void end() {}
   }
 }

@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.group.copy.SurvivingNode;
 import io.github.skywalker.paxos.group.copy.Vote;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;
@@ -166,10 +167,7 @@ public final class CatalogRecovery {
       if (state == null || !state.dropped()) {
         copy.addHostedBuilder()
             .setId(group)
-            .addAllFounders(
-                state == null
-                    ? List.of()
-                    : state.founding().members().stream().map(Member::nodeId).toList());
+            .addAllFounders(state == null ? List.of() : Members.idsOf(state.founding()));
       }
     }
     return copy.build();
@@ -245,7 +243,7 @@ public final class CatalogRecovery {
         .filter(node -> node.getState() != CatalogNode.State.REMOVED)
         .map(CatalogNode::getMember)
         .filter(node -> !copies.containsKey(node.getNode()))
-        .map(node -> new Member(node.getNode(), node.getHost(), node.getPort()))
+        .map(Members::read)
         .toList();
   }
 

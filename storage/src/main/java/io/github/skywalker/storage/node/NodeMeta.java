@@ -60,80 +60,43 @@ public record NodeMeta(
 
   /** Returns the content after one more start. */
   NodeMeta started(long start) {
-    return new NodeMeta(
-        clusterName,
-        nodeId,
-        dataId,
-        bootCount + 1,
-        hasLog,
-        longestLeaseNanos,
-        peers,
-        format,
-        finalizedFormat,
-        format == 1 ? List.of() : append(starts, start));
+    return with(bootCount + 1, hasLog, longestLeaseNanos, peers)
+        .withFormat(format, finalizedFormat, format == 1 ? List.of() : append(starts, start));
   }
 
   NodeMeta withNextBootCount() {
     long next = bootCount + 1;
-    return new NodeMeta(
-        clusterName,
-        nodeId,
-        dataId,
-        next,
-        hasLog,
-        longestLeaseNanos,
-        peers,
-        format,
-        finalizedFormat,
-        starts);
+    return with(next, hasLog, longestLeaseNanos, peers);
   }
 
   NodeMeta withLog() {
-    return new NodeMeta(
-        clusterName,
-        nodeId,
-        dataId,
-        bootCount,
-        true,
-        longestLeaseNanos,
-        peers,
-        format,
-        finalizedFormat,
-        starts);
+    return with(bootCount, true, longestLeaseNanos, peers);
   }
 
   NodeMeta withLongestLeaseNanos(long nanos) {
-    return new NodeMeta(
-        clusterName,
-        nodeId,
-        dataId,
-        bootCount,
-        hasLog,
-        nanos,
-        peers,
-        format,
-        finalizedFormat,
-        starts);
+    return with(bootCount, hasLog, nanos, peers);
   }
 
   NodeMeta withPeers(Map<Integer, PeerRecord> changed) {
     SortedMap<Integer, PeerRecord> all = new TreeMap<>(peers);
     all.putAll(changed);
-    return new NodeMeta(
-        clusterName,
-        nodeId,
-        dataId,
-        bootCount,
-        hasLog,
-        longestLeaseNanos,
-        all,
-        format,
-        finalizedFormat,
-        starts);
+    return with(bootCount, hasLog, longestLeaseNanos, all);
   }
 
   /** Returns the same content in format 2 or later, with the id of the present start. */
   NodeMeta inFormat(int newFormat, int newFinalizedFormat, long start) {
+    List<Long> all = starts.contains(start) ? starts : append(starts, start);
+    return withFormat(newFormat, newFinalizedFormat, all);
+  }
+
+  /** Replaces the changing fields that all formats have. */
+  private NodeMeta with(long boots, boolean log, long lease, SortedMap<Integer, PeerRecord> known) {
+    return new NodeMeta(
+        clusterName, nodeId, dataId, boots, log, lease, known, format, finalizedFormat, starts);
+  }
+
+  /** Replaces the format, and the fields that format 1 lacks. */
+  private NodeMeta withFormat(int version, int finalized, List<Long> ids) {
     return new NodeMeta(
         clusterName,
         nodeId,
@@ -142,9 +105,9 @@ public record NodeMeta(
         hasLog,
         longestLeaseNanos,
         peers,
-        newFormat,
-        newFinalizedFormat,
-        starts.contains(start) ? starts : append(starts, start));
+        version,
+        finalized,
+        ids);
   }
 
   private static List<Long> append(List<Long> starts, long start) {

@@ -40,25 +40,14 @@ final class FeedTables {
   }
 
   private static Map<String, Object> json(Lag lag, @Nullable Catalog catalog) {
+    String group = name(lag.group(), catalog);
     return Map.of(
-        "name",
-        lag.consumer(),
-        "group",
-        name(lag.group(), catalog),
-        "count",
-        lag.events(),
-        "deleted",
-        lag.deleted());
+        "name", lag.consumer(), "group", group, "count", lag.events(), "deleted", lag.deleted());
   }
 
   private static Map<String, Object> json(Backlog backlog, @Nullable Catalog catalog) {
-    return Map.of(
-        "name",
-        backlog.target(),
-        "group",
-        name(backlog.group(), catalog),
-        "count",
-        backlog.messages());
+    String group = name(backlog.group(), catalog);
+    return Map.of("name", backlog.target(), "group", group, "count", backlog.messages());
   }
 
   private static String name(int id, @Nullable Catalog catalog) {

@@ -6,8 +6,6 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +65,7 @@ public final class CheckpointLoader {
             instance,
             time,
             NoMachine.isIn(context.options())
-                ? new EmptyCheckpoint()
+                ? CheckpointSource.withoutMachines(false, null)
                 : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, context.disk()),
             trusted);
     applier
@@ -97,35 +95,5 @@ public final class CheckpointLoader {
                     "Group {}: the disputed instance cannot be recorded.", kept.label(), failed);
               }
             });
-  }
-
-  /** The part of a witness's checkpoint that machines would load: no state, and no versions. */
-  private static final class EmptyCheckpoint implements CheckpointSource {
-
-    @Override
-    public boolean contains(int machine) {
-      return false;
-    }
-
-    @Override
-    public boolean isUsed(int machine) {
-      return false;
-    }
-
-    @Override
-    public byte @Nullable [] requests() {
-      return null;
-    }
-
-    @Override
-    public void begin() {}
-
-    @Override
-    public Path directoryOf(int machine) {
-      throw new IllegalStateException("The checkpoint of a witness contains no machine");
-    }
-
-    @Override
-    public void end() {}
   }
 }

@@ -392,10 +392,8 @@ public final class CatalogState {
       count(before, -1);
       count(group, 1);
     }
-    if (id != Catalog.GROUP) {
-      if (ids.put(group.getName(), id) == null) {
-        sortedNames.add(group.getName());
-      }
+    if (id != Catalog.GROUP && ids.put(group.getName(), id) == null) {
+      sortedNames.add(group.getName());
     }
     var unused = holds(group, self) ? own.add(id) : own.remove(id);
   }

@@ -226,10 +226,7 @@ public final class FormatUpgrade {
    * nodes allow. Each founder that is connected to a majority of the founders tries it. Rule S4.
    */
   public void finalizeIfNew() {
-    if (!isFounding()) {
-      return;
-    }
-    if (!limitFormat(allowedFormat())) {
+    if (!isFounding() || !limitFormat(allowedFormat())) {
       return;
     }
     long now = clock.nanos();
@@ -365,10 +362,7 @@ public final class FormatUpgrade {
 
     /** Asks the nodes that have not answered, until all have or the time is over. */
     private void ask() {
-      if (ended) {
-        return;
-      }
-      if (endsAtLimit(format)) {
+      if (ended || endsAtLimit(format)) {
         return;
       }
       long now = clock.nanos(); // Before a founding renews its time.

@@ -7,7 +7,6 @@ import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +62,7 @@ final class DrainWait {
         printed = line;
         quiet = 0;
       }
-      pause();
+      Waiting.pause(PERIOD_MILLIS, "The command was interrupted. The node stays draining.");
     }
   }
 
@@ -106,14 +105,5 @@ final class DrainWait {
                   .collect(Collectors.joining()));
     }
     return node.number("replicas") == 0;
-  }
-
-  private static void pause() throws InterruptedIOException {
-    try {
-      Thread.sleep(PERIOD_MILLIS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The command was interrupted. The node stays draining.");
-    }
   }
 }

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.tool;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Set;
@@ -39,21 +38,12 @@ final class MemberWait {
         report.notes().stream().filter(explained::add).forEach(progress::println);
         progress.flush();
       }
-      pause();
+      Waiting.pause(PERIOD_MILLIS, "The command was interrupted. The moves continue.");
       report = transport.call(request);
     }
   }
 
   private static long awaiting(Report report, String subject) {
     return report.results().stream().filter(row -> row.is("awaits", subject)).count();
-  }
-
-  private static void pause() throws InterruptedIOException {
-    try {
-      Thread.sleep(PERIOD_MILLIS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The command was interrupted. The moves continue.");
-    }
   }
 }

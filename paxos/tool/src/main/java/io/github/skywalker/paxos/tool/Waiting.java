@@ -1,11 +1,12 @@
 package io.github.skywalker.paxos.tool;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.util.Timer;
 import java.util.TimerTask;
 
-/** Shows that a step without progress of its own is still running. */
+/** The waits of commands: steps without progress of their own, and pauses between requests. */
 final class Waiting {
 
   private static final long PERIOD_MILLIS = 5000;
@@ -37,6 +38,16 @@ final class Waiting {
       return step.run();
     } finally {
       timer.cancel();
+    }
+  }
+
+  /** Sleeps. An interrupt causes an exception with the given message. */
+  static void pause(long millis, String ifInterrupted) throws InterruptedIOException {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException(ifInterrupted);
     }
   }
 }

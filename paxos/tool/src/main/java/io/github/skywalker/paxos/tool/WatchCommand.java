@@ -6,7 +6,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedPosition;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -136,7 +135,7 @@ final class WatchCommand implements Callable<Integer> {
         tell(obstacle + " Trying again.");
         told = obstacle;
       }
-      pause();
+      Waiting.pause(PAUSE_MILLIS, "The command was interrupted");
     }
   }
 
@@ -147,15 +146,6 @@ final class WatchCommand implements Callable<Integer> {
               + " serves no events. Use the admin port of a node with version 0.4.0 or later.");
     }
     return AdminClient.json(answer, "events");
-  }
-
-  private static void pause() throws InterruptedIOException {
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The command was interrupted");
-    }
   }
 
   private void tell(String line) {
