@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * takes newer checkpoints and reads only their tables of messages. It copies these checkpoints
  * afterwards. Rule G21. Not thread-safe.
  */
-final class MessageAlignment {
+record MessageAlignment(
+    BackupSource source, CallClock clock, GroupCopier copier, ManagedCopy backup) {
   /**
    * The most checkpoints of a group in one round. Only messages that were on their way need a
    * second one.
@@ -39,18 +40,6 @@ final class MessageAlignment {
   private static final long RETAIN_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(MessageAlignment.class);
-
-  private final BackupSource source;
-  private final CallClock clock;
-  private final GroupCopier copier;
-  private final ManagedCopy backup;
-
-  MessageAlignment(BackupSource source, CallClock clock, GroupCopier copier, ManagedCopy backup) {
-    this.source = source;
-    this.clock = clock;
-    this.copier = copier;
-    this.backup = backup;
-  }
 
   void run() throws IOException {
     Round first = new Round();

@@ -4,14 +4,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** An unsynced write, or an unsynced truncation if there are no bytes. */
-final class PendingWrite {
-  private final long position;
-  private final byte @Nullable [] bytes;
-
-  PendingWrite(long position, byte @Nullable [] bytes) {
-    this.position = position;
-    this.bytes = bytes;
-  }
+record PendingWrite(long position, byte @Nullable [] bytes) {
 
   void applyTo(DiskImage image) {
     if (bytes == null) {

@@ -12,16 +12,7 @@ public final class Scheduler {
   public static final long MILLIS = 1_000_000;
   public static final long SECONDS = 1_000_000_000;
 
-  private static final class Entry implements Comparable<Entry> {
-    final long time;
-    final long order;
-    final Runnable task;
-
-    Entry(long time, long order, Runnable task) {
-      this.time = time;
-      this.order = order;
-      this.task = task;
-    }
+  private record Entry(long time, long order, Runnable task) implements Comparable<Entry> {
 
     @Override
     public int compareTo(Entry other) {

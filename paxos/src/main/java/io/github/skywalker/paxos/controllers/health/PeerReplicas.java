@@ -10,8 +10,7 @@ import io.github.skywalker.util.Clock;
 import java.util.List;
 
 /** Counts the replicas of a group that work or have stopped on the other nodes. Thread: any. */
-public final class PeerReplicas {
-
+public record PeerReplicas(int self, PeerGroups peers, Grants grants, Clock clock) {
   /**
    * The replicas of a group on its other members. A member that is down, or has not opened the
    * group yet, is neither working nor stopped. Nor is a witness, which has no machines.
@@ -40,18 +39,6 @@ public final class PeerReplicas {
     boolean blockGroup() {
       return stopped > 0 && (2 * stopped >= members || stopped == full - outvoted);
     }
-  }
-
-  private final int self;
-  private final PeerGroups peers;
-  private final Grants grants;
-  private final Clock clock;
-
-  public PeerReplicas(int self, PeerGroups peers, Grants grants, Clock clock) {
-    this.self = self;
-    this.peers = peers;
-    this.grants = grants;
-    this.clock = clock;
   }
 
   /** Counts the replicas of a group on its members, except this node. */

@@ -23,28 +23,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any.
  */
-public final class TimeReset {
-
+public record TimeReset(
+    int self, WallClocks clocks, Clock clock, IntSupplier enabledFormat, Labels labels) {
   private static final Logger log = LoggerFactory.getLogger(TimeReset.class);
 
   /** The first format in which a group can begin a new era. */
   private static final int FORMAT = 3;
-
-  private final int self;
-  private final Labels labels;
-  private final WallClocks clocks;
-  private final Clock clock;
-  private final IntSupplier enabledFormat;
-
-  /** Creates the operation for the groups of a node. */
-  public TimeReset(
-      int self, WallClocks clocks, Clock clock, IntSupplier enabledFormat, Labels labels) {
-    this.labels = labels;
-    this.self = self;
-    this.clocks = clocks;
-    this.clock = clock;
-    this.enabledFormat = enabledFormat;
-  }
 
   /** Resets the time of a group if that is necessary. The future never fails. */
   public CompletableFuture<ProposeResult> reset(Group group) {

@@ -25,21 +25,10 @@ import org.slf4j.LoggerFactory;
  * Reads the tables of messages of all groups, for {@link Catalog#lostMessages}. Thread: any for the
  * call; its steps run on the management loop.
  */
-public final class LossSurvey {
+public record LossSurvey(
+    Executor loop, ClusterView view, CatalogAccess catalog, MessageCalls calls) {
   private static final int READS_AT_ONCE = 16;
   private static final Logger log = LoggerFactory.getLogger(LossSurvey.class);
-
-  private final Executor loop;
-  private final ClusterView view;
-  private final CatalogAccess catalog;
-  private final MessageCalls calls;
-
-  public LossSurvey(Executor loop, ClusterView view, CatalogAccess catalog, MessageCalls calls) {
-    this.loop = loop;
-    this.view = view;
-    this.catalog = catalog;
-    this.calls = calls;
-  }
 
   public CompletableFuture<LostMessages> run() {
     return catalog.catchUp().thenComposeAsync(current -> new Run().start(), loop);

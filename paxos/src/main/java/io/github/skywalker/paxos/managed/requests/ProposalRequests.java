@@ -25,25 +25,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of sessions, which go through the log of a group. Thread: any. */
-final class ProposalRequests {
-  private final Clock clock;
-  private final ClusterView view;
-  private final RequestTargets targets;
-  private final ResultSender sender;
-  private final OpenAttempts attempts;
-
-  ProposalRequests(
-      Clock clock,
-      ClusterView view,
-      RequestTargets targets,
-      ResultSender sender,
-      OpenAttempts attempts) {
-    this.clock = clock;
-    this.view = view;
-    this.targets = targets;
-    this.sender = sender;
-    this.attempts = attempts;
-  }
+record ProposalRequests(
+    Clock clock,
+    ClusterView view,
+    RequestTargets targets,
+    ResultSender sender,
+    OpenAttempts attempts) {
 
   /**
    * Queues a request at a replica that serves it.

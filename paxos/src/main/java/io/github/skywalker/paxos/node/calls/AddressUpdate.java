@@ -13,15 +13,7 @@ import java.util.List;
  * is kept for each member that is not connected. It is also kept for this node, because only the
  * other nodes know whether the new address of this node works. Thread: any.
  */
-final class AddressUpdate {
-
-  private final Member self;
-  private final Network network;
-
-  AddressUpdate(Member self, Network network) {
-    this.self = self;
-    this.network = network;
-  }
+record AddressUpdate(Member self, Network network) {
 
   /** Returns the changes that a membership needs; none if it contains the present addresses. */
   List<MembershipChange> missing(Membership now) {

@@ -13,19 +13,8 @@ import org.slf4j.LoggerFactory;
  * Stores the longest lease that a node grants. After a restart, the node must wait for that time
  * before it promises (Rules D1, L6).
  */
-public final class StoredLease {
-
+public record StoredLease(NodeOptions options, NodeStorage storage, Clock clock) {
   private static final Logger log = LoggerFactory.getLogger(StoredLease.class);
-
-  private final NodeOptions options;
-  private final NodeStorage storage;
-  private final Clock clock;
-
-  public StoredLease(NodeOptions options, NodeStorage storage, Clock clock) {
-    this.options = options;
-    this.storage = storage;
-    this.clock = clock;
-  }
 
   /**
    * Creates the grants of this boot. They forbid promises until the longest lease of an earlier

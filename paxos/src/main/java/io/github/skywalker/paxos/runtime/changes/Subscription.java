@@ -5,7 +5,12 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** Describes the groups and the changes that one controller follows. Immutable. */
-public final class Subscription {
+public record Subscription(
+    ChangedGroups changes,
+    String name,
+    Supplier<NavigableSet<Integer>> all,
+    Interest interest,
+    Supplier<?> facts) {
   /** The changes that a list gets. Each constant includes the earlier ones. */
   enum Interest {
     OWN,
@@ -14,25 +19,6 @@ public final class Subscription {
   }
 
   static final int SLICE = 256;
-
-  final ChangedGroups changes;
-  final String name;
-  final Supplier<NavigableSet<Integer>> all;
-  final Interest interest;
-  final Supplier<?> facts;
-
-  Subscription(
-      ChangedGroups changes,
-      String name,
-      Supplier<NavigableSet<Integer>> all,
-      Interest interest,
-      Supplier<?> facts) {
-    this.changes = changes;
-    this.name = name;
-    this.all = all;
-    this.interest = interest;
-    this.facts = facts;
-  }
 
   /** Covers other groups than the open ones. The supplier returns a view of their ids. */
   public Subscription over(Supplier<NavigableSet<Integer>> groups) {

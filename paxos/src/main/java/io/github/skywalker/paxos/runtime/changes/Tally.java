@@ -39,11 +39,13 @@ public final class Tally<T> {
     this.read = read;
     this.sums = sums;
     this.outdated =
-        subscription.changes.add(
-            subscription,
-            id -> !Objects.equals(read.shareOf(id), shares.get(id)),
-            shares::containsKey,
-            slice);
+        subscription
+            .changes()
+            .add(
+                subscription,
+                id -> !Objects.equals(read.shareOf(id), shares.get(id)),
+                shares::containsKey,
+                slice);
   }
 
   /** See {@link WorkList#changed}. Thread: any. */

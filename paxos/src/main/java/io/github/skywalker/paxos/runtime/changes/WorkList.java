@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime.changes;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -82,12 +83,12 @@ public final class WorkList {
   }
 
   boolean followsPeers() {
-    return subscription.interest != Subscription.Interest.OWN;
+    return subscription.interest() != Subscription.Interest.OWN;
   }
 
   /** Notes an event that can cause work in any group. */
   public void allChanged() {
-    subscription.all.get().forEach(changed::add);
+    subscription.all().get().forEach(changed::add);
   }
 
   /** See {@link ChangedGroups#forget}. */
@@ -131,19 +132,19 @@ public final class WorkList {
   }
 
   private boolean visit(int group, IntPredicate visit) {
-    observer.visited(subscription.name, group);
+    observer.visited(subscription.name(), group);
     return visit.test(group);
   }
 
   private void takeChanges() {
-    Object present = subscription.facts.get();
+    Object present = subscription.facts().get();
     if (!Objects.equals(present, facts)) {
-      (facts == null ? listed : backlog).addAll(subscription.all.get());
+      (facts == null ? listed : backlog).addAll(subscription.all().get());
       facts = present;
       unexplained.clear();
     }
     if (subscription.followsProgress()) {
-      progressRead = subscription.changes.progress.readAfter(progressRead, this::takeLater);
+      progressRead = subscription.changes().progress.readAfter(progressRead, this::takeLater);
     }
     Iterator<Integer> waiting = backlog.iterator();
     for (int left = slice; left > 0 && waiting.hasNext(); left--) {
@@ -172,12 +173,12 @@ public final class WorkList {
 
   private void audit() {
     long now = clock.getAsLong();
-    Integer next = subscription.all.get().higher(audited);
+    Integer next = subscription.all().get().higher(audited);
     audited = next == null ? -1 : next;
     if (next != null
         && !listed.contains(next)
         && !backlog.contains(next)
-        && !(subscription.followsProgress() && subscription.changes.unchecked.test(next))
+        && !(subscription.followsProgress() && subscription.changes().unchecked.test(next))
         && hasWork.test(next)
         && !changed.contains(next)) {
       listed.add(next);
@@ -190,11 +191,60 @@ public final class WorkList {
         // No warning, because another thread may be between a change and its publication.
         log.debug(
             "The audit has found work for the {} in group {}.",
-            subscription.name,
+            subscription.name(),
             finding.getKey());
-        observer.missed(subscription.name, finding.getKey());
+        observer.missed(subscription.name(), finding.getKey());
         each.remove();
       }
+    }
+  }
+
+  /**
+   * The groups that have changed since the last round of a list. Some lists have no round for days,
+   * and then hold all groups, so the ids are in an array. Repeated ones are dropped when it is
+   * full. Thread: any.
+   */
+  private static final class ChangedIds {
+    private static final int[] NONE = {};
+
+    private int[] ids = NONE;
+    private int count;
+
+    synchronized void add(int group) {
+      if (count == ids.length) {
+        dropRepeated();
+        ids = Arrays.copyOf(ids, count + count / 2 + 8);
+      }
+      ids[count++] = group;
+    }
+
+    private void dropRepeated() {
+      Arrays.sort(ids, 0, count);
+      int kept = 0;
+      for (int at = 0; at < count; at++) {
+        if (kept == 0 || ids[at] != ids[kept - 1]) {
+          ids[kept++] = ids[at];
+        }
+      }
+      count = kept;
+    }
+
+    synchronized boolean contains(int group) {
+      return Arrays.stream(ids, 0, count).anyMatch(id -> id == group);
+    }
+
+    /** Removes all ids, and returns them. */
+    synchronized int[] take() {
+      dropRepeated();
+      int[] all = count == 0 ? NONE : Arrays.copyOf(ids, count);
+      ids = NONE;
+      count = 0;
+      return all;
+    }
+
+    /** Removes some ids. The condition runs without the lock. */
+    void removeIf(IntPredicate isGone) {
+      Arrays.stream(take()).filter(isGone.negate()).forEach(this::add);
     }
   }
 }
