@@ -168,13 +168,7 @@ final class LogRecovery {
 
   /** Returns the files without needed batches. */
   List<SegmentFile> free() {
-    List<SegmentFile> free = new ArrayList<>();
-    for (SegmentFile file : files) {
-      if (!inUse.contains(file)) {
-        free.add(file);
-      }
-    }
-    return free;
+    return files.stream().filter(file -> !inUse.contains(file)).toList();
   }
 
   /**
@@ -389,13 +383,10 @@ final class LogRecovery {
   }
 
   private static long countBatches(SegmentScan scan, long base) {
-    long batches = 0;
-    for (SegmentScan.Run run : scan.runs()) {
-      if (run.base() == base) {
-        batches += run.last().number() - run.first() + 1;
-      }
-    }
-    return batches;
+    return scan.runs().stream()
+        .filter(run -> run.base() == base)
+        .mapToLong(run -> run.last().number() - run.first() + 1)
+        .sum();
   }
 
   private void findGaps(List<SegmentScan.Run> runs, AffectedGroups affected) throws IOException {

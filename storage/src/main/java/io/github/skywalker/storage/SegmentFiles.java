@@ -330,11 +330,7 @@ final class SegmentFiles {
   }
 
   private synchronized long unusedBytes() {
-    long unused = 0;
-    for (SegmentFile file : free) {
-      unused += file.capacity();
-    }
-    return unused;
+    return free.stream().mapToLong(SegmentFile::capacity).sum();
   }
 
   /** Deletes the free files that a log of this size does not need. */

@@ -4,7 +4,6 @@ import static io.github.skywalker.util.PrintableCopy.printable;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.group.digest.StateComparison;
 import io.github.skywalker.paxos.protocol.life.Decision;
@@ -92,9 +91,7 @@ final class StateCapture {
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
     List<Class<?>> code = new ArrayList<>();
-    for (StateMachine machine : applier.machines().inOrderOfOptions()) {
-      code.add(machine.getClass());
-    }
+    applier.machines().inOrderOfOptions().forEach(machine -> code.add(machine.getClass()));
     return new StateComparison.Source(
         code,
         hasLoaded,

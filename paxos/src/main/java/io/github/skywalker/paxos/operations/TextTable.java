@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.operations;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -18,11 +19,7 @@ public final class TextTable {
 
   /** Adds a row, with as many words as there are headings. */
   public void add(Object... words) {
-    List<String> row = new ArrayList<>();
-    for (Object word : words) {
-      row.add(word.toString());
-    }
-    rows.add(row);
+    rows.add(Arrays.stream(words).map(Object::toString).toList());
   }
 
   @Override

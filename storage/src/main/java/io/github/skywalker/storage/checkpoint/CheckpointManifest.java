@@ -132,11 +132,7 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
 
   /** Returns the total size of all files in bytes. */
   public long totalBytes() {
-    long total = 0;
-    for (Item file : files) {
-      total += file.size();
-    }
-    return total;
+    return files.stream().mapToLong(Item::size).sum();
   }
 
   /** Returns the encoded manifest, with a checksum at the end. */

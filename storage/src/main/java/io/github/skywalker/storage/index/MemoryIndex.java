@@ -16,9 +16,7 @@ public final class MemoryIndex implements SegmentIndex {
   @Override
   public synchronized void put(long segment, List<Entry> all, byte[] summary) {
     Map<Integer, byte[]> ofSegment = new HashMap<>();
-    for (Entry entry : all) {
-      ofSegment.put(entry.group(), entry.bytes());
-    }
+    all.forEach(entry -> ofSegment.put(entry.group(), entry.bytes()));
     entries.put(segment, ofSegment);
     summaries.put(segment, summary);
   }

@@ -284,12 +284,9 @@ public final class PeerDirectory {
     if (connected.isEmpty()) {
       return false;
     }
-    for (Member member : newest(group).members()) {
-      if (member.nodeId() == self.nodeId() || connected.containsKey(member.nodeId())) {
-        return false;
-      }
-    }
-    return true;
+    return newest(group).members().stream()
+        .map(Member::nodeId)
+        .noneMatch(node -> node == self.nodeId() || connected.containsKey(node));
   }
 
   private boolean isLost(int id) {
