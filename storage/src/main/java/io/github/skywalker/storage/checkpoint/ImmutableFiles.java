@@ -8,6 +8,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.Checksum;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The list of the immutable files of a checkpoint, with the SHA-256 of each one. It is the first
@@ -28,6 +31,7 @@ final class ImmutableFiles {
   /** The file name of the list. */
   static final String LIST = "immutable";
 
+  private static final Logger log = LoggerFactory.getLogger(ImmutableFiles.class);
   private static final int MAX_BYTES = 2 * CheckpointManifest.MAX_BYTES;
   private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) (.+)", Pattern.DOTALL);
 
@@ -86,5 +90,32 @@ final class ImmutableFiles {
       entries.put(item.name(), new Entry(item, parts.group(1)));
     }
     return entries;
+  }
+
+  /**
+   * Returns the immutable files of some checkpoints by their digests, without a damaged one. A
+   * transfer need not fetch them. Rule C11.
+   */
+  static Map<String, Path> byDigest(GroupCheckpoints checkpoints) throws IOException {
+    Map<String, Path> found = new HashMap<>();
+    String damaged = checkpoints.markers().damagedFile();
+    for (long instance : checkpoints.instances()) {
+      try {
+        for (Entry entry : checkpoints.immutableFiles(checkpoints.manifest(instance)).values()) {
+          String name = entry.item().name();
+          if (!name.equals(damaged)) {
+            found.putIfAbsent(entry.digest(), checkpoints.directoryOf(instance).resolve(name));
+          }
+        }
+      } catch (DamagedException | NoSuchFileException unusable) {
+        log.info(
+            "Group {}: a transfer uses no files of the checkpoint of instance {}, which is damaged"
+                + " or was deleted: {}.",
+            checkpoints.label(),
+            instance,
+            unusable.getMessage());
+      }
+    }
+    return found;
   }
 }

@@ -204,14 +204,10 @@ public final class StagedCheckpoint {
   private void take(CheckpointManifest read) throws DamagedException {
     if (read.instance() != instance || read.group() != checkpoints.group()) {
       throw new DamagedException(
-          "The received manifest is for group "
-              + read.group()
-              + " and instance "
-              + read.instance()
-              + ", not for group "
-              + checkpoints.group()
-              + " and instance "
-              + instance);
+          String.format(
+              "The received manifest is for group %s and instance %s, not for group %s and"
+                  + " instance %s",
+              read.group(), read.instance(), checkpoints.group(), instance));
     }
     manifest = read;
     isPlanned = !ImmutableFiles.areIn(read);
@@ -295,13 +291,9 @@ public final class StagedCheckpoint {
     }
     if (bytes.length > sizeOf(file) - offset) {
       throw new DamagedException(
-          "A received piece of "
-              + bytes.length
-              + " bytes at offset "
-              + offset
-              + " exceeds the file size of "
-              + sizeOf(file)
-              + " bytes");
+          String.format(
+              "A received piece of %s bytes at offset %s exceeds the file size of %s bytes",
+              bytes.length, offset, sizeOf(file)));
     }
     if (manifest == null) {
       manifestSoFar.writeBytes(bytes);
@@ -377,7 +369,7 @@ public final class StagedCheckpoint {
       log.info("Group {}: all files are fetched: {}.", checkpoints.label(), damaged.getMessage());
       return;
     }
-    Map<String, Path> present = LocalFiles.of(local);
+    Map<String, Path> present = ImmutableFiles.byDigest(local);
     for (ImmutableFiles.Entry entry : wanted) {
       String name = entry.item().name();
       Path twin = present.get(entry.digest());

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
@@ -412,5 +413,29 @@ final class NodeMeters {
     numbers.add(
         new NumberMeter(
             name, type, unit, tags, description, node -> value.applyAsDouble(cache.of(node))));
+  }
+
+  /**
+   * The last statistics of a node, for all meters that are read at the same time. It does not refer
+   * to the node, so that a registry does not keep a closed node in memory. Thread: any.
+   */
+  private static final class StatisticsCache {
+
+    /** The time for which statistics are used. A registry reads all meters within a few ms. */
+    private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private @Nullable NodeStatistics last;
+    private long readAt;
+
+    /** Returns the statistics of a node, which must always be the same one. */
+    synchronized NodeStatistics of(Node node) {
+      NodeStatistics present = last;
+      if (present == null || System.nanoTime() - readAt > MAX_AGE_NANOS) {
+        present = node.statistics();
+        last = present;
+        readAt = System.nanoTime();
+      }
+      return present;
+    }
   }
 }

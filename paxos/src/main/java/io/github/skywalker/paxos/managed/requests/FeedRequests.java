@@ -3,7 +3,9 @@ package io.github.skywalker.paxos.managed.requests;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy.Action;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
@@ -12,6 +14,7 @@ import io.github.skywalker.paxos.group.feed.WatchServer;
 import io.github.skywalker.paxos.group.feed.WatchedGroups;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -20,6 +23,7 @@ import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +44,6 @@ public final class FeedRequests implements WatchedGroups {
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final ConsumerRequests consumers;
-  private final ShardRequests shards;
   private final boolean allowsClients;
 
   public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
@@ -48,7 +51,6 @@ public final class FeedRequests implements WatchedGroups {
     this.view = view;
     this.rights = new ClientRights(resources.options().managed().orElseThrow());
     this.consumers = new ConsumerRequests(view, rights);
-    this.shards = new ShardRequests(view, rights);
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);
   }
@@ -61,8 +63,7 @@ public final class FeedRequests implements WatchedGroups {
       Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns) {
     FeedCall call = parse(request);
     if (!call.getList().getShards().isEmpty() && group.id() == Catalog.GROUP) {
-      return shards
-          .count(from, call.getList().getShards(), group)
+      return countShards(from, call.getList().getShards(), group)
           .thenApply(FeedAnswer::toByteArray);
     }
     if (call.hasList() && group.id() == Catalog.GROUP) {
@@ -185,5 +186,43 @@ public final class FeedRequests implements WatchedGroups {
     }
     CatalogNode node = better == view.self() ? null : state.node(better);
     return new Place(serves ? group : null, false, node == null ? null : node.getMember());
+  }
+
+  /**
+   * Tells a sender the number of shards (Rule G29). Answers from this node's copy of the catalog,
+   * because groups must serve without its majority. Only a name that the copy lacks needs a read
+   * barrier.
+   */
+  private CompletableFuture<FeedAnswer> countShards(Requester from, String name, Group catalog) {
+    CompletableFuture<?> current =
+        seesShards(from, name)
+            ? CompletableFuture.completedFuture(null)
+            : catalog.reads().libraryBarrier(null);
+    return current.thenApply(applied -> shardCount(from, name));
+  }
+
+  private FeedAnswer shardCount(Requester from, String name) {
+    List<Integer> counts =
+        seesShards(from, name) ? ShardNames.countsOf(view.catalog(), name) : List.of();
+    if (counts.size() > 1) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "groups that an earlier version has created have the names of the shards \""
+              + name
+              + "\", with the different numbers "
+              + counts
+              + ". Use another name");
+    }
+    return counts.isEmpty() && !view.hasFormat7()
+        ? FeedAnswer.getDefaultInstance()
+        : FeedAnswer.newBuilder().setShards(counts.isEmpty() ? 0 : counts.get(0)).build();
+  }
+
+  /** A client without a right in any shard must not learn that the shards exist. Rule Q14. */
+  private boolean seesShards(Requester from, String name) {
+    return view.catalog()
+        .shardsOf(name)
+        .anyMatch(
+            row -> Arrays.stream(Action.values()).anyMatch(any -> rights.allow(from, any, row)));
   }
 }
