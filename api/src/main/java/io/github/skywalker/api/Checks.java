@@ -37,14 +37,9 @@ final class Checks {
   static Duration between(String name, Duration value, Duration least, Duration most) {
     if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
       throw new IllegalArgumentException(
-          name
-              + " must be between "
-              + least.toMillis()
-              + " ms and "
-              + most.toMillis()
-              + " ms; got "
-              + value.toMillis()
-              + " ms");
+          String.format(
+              "%s must be between %s ms and %s ms; got %s ms",
+              name, least.toMillis(), most.toMillis(), value.toMillis()));
     }
     return value;
   }

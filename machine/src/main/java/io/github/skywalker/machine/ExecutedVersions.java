@@ -47,13 +47,10 @@ final class ExecutedVersions {
     for (int machine : machines.stream().mapToInt(StateMachine::machineId).sorted().toArray()) {
       if (supported.get(machine) < versions.get(machine)) {
         throw new ExecutionFailedException(
-            "machine "
-                + machine
-                + " is too old: it has version "
-                + supported.get(machine)
-                + " on this node, and the group has reached version "
-                + versions.get(machine)
-                + ". Start this node with a release that has that version",
+            String.format(
+                "machine %s is too old: it has version %s on this node, and the group has reached"
+                    + " version %s. Start this node with a release that has that version",
+                machine, supported.get(machine), versions.get(machine)),
             null);
       }
     }

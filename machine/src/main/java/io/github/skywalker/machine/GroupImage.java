@@ -85,12 +85,9 @@ public record GroupImage(
         || (master != null && (master.version() < 1 || master.version() > instance))
         || (master == null) != masterBallot.isZero()) {
       throw new IllegalArgumentException(
-          "Inconsistent group state at instance "
-              + instance
-              + ": "
-              + membership
-              + ", master "
-              + master);
+          String.format(
+              "Inconsistent group state at instance %s: %s, master %s",
+              instance, membership, master));
     }
     for (Map.Entry<Integer, OriginTable.Row> row : origins.entrySet()) {
       if (row.getKey() < 1 || row.getValue().boot() < 1 || row.getValue().sequence() < 1) {

@@ -335,15 +335,10 @@ final class ValueCodec {
       int count = getInt(in);
       if (node < 1 || boot < 1 || sequence < 1 || count < 1) {
         throw new MalformedValueException(
-            "run of entries has an invalid header: node "
-                + node
-                + ", boot count "
-                + boot
-                + ", sequence number "
-                + sequence
-                + ", "
-                + count
-                + " entries");
+            String.format(
+                "run of entries has an invalid header: node %s, boot count %s, sequence number"
+                    + " %s, %s entries",
+                node, boot, sequence, count));
       }
       if (sequence > Long.MAX_VALUE - count) {
         throw new MalformedValueException("run of entries exceeds the highest sequence number");

@@ -97,13 +97,10 @@ final class AffectedGroups {
             groups.add(group);
             damage.putIfAbsent(
                 group,
-                "Batch "
-                    + number
-                    + " of the log, at offset "
-                    + damaged.header().offset()
-                    + " of "
-                    + damaged.file()
-                    + ", cannot be read: the checksum of its records is wrong.");
+                String.format(
+                    "Batch %s of the log, at offset %s of %s, cannot be read: the checksum of its"
+                        + " records is wrong.",
+                    number, damaged.header().offset(), damaged.file()));
           }
         }
       }

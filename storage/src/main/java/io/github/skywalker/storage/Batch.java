@@ -74,15 +74,9 @@ final class Batch {
         || (record.bytes() > BatchFormat.MAX_HEAD_BYTES
             && record.head().length > BatchFormat.MAX_HEAD_BYTES)) {
       throw new IllegalArgumentException(
-          "Invalid record: group "
-              + record.group()
-              + ", "
-              + record.kind()
-              + ", instance "
-              + record.instance()
-              + ", head of "
-              + record.head().length
-              + " bytes.");
+          String.format(
+              "Invalid record: group %s, %s, instance %s, head of %s bytes.",
+              record.group(), record.kind(), record.instance(), record.head().length));
     }
   }
 

@@ -266,14 +266,10 @@ public final class LogTool {
       for (SegmentScan.DamagedBatch damaged : scan.damagedBatches()) {
         if (damaged.header().number() > newest) {
           out.println(
-              "The last write, batch "
-                  + damaged.header().number()
-                  + " at offset "
-                  + damaged.header().offset()
-                  + " of "
-                  + scan.file()
-                  + ", is incomplete, as after a kill or a power failure. It was not"
-                  + " acknowledged.");
+              String.format(
+                  "The last write, batch %s at offset %s of %s, is incomplete, as after a kill or"
+                      + " a power failure. It was not acknowledged.",
+                  damaged.header().number(), damaged.header().offset(), scan.file()));
         }
       }
     }

@@ -42,15 +42,10 @@ final class RecordReader {
       return null;
     }
     throw new DamagedException(
-        "The record of group "
-            + group
-            + " at instance "
-            + instance
-            + ", at offset "
-            + place.offset()
-            + " of "
-            + segment.file()
-            + ", is damaged. Nothing was changed. Stop the node and check the disk.");
+        String.format(
+            "The record of group %s at instance %s, at offset %s of %s, is damaged. Nothing was"
+                + " changed. Stop the node and check the disk.",
+            group, instance, place.offset(), segment.file()));
   }
 
   private static boolean isRecord(

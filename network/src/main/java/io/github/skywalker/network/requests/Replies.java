@@ -58,12 +58,9 @@ public final class Replies {
         : refusal(
             request,
             Status.TOO_LARGE,
-            "a proposal or question has at most "
-                + maxBytes
-                + " bytes ("
-                + option
-                + "); got "
-                + bytes);
+            String.format(
+                "a proposal or question has at most %s bytes (%s); got %s",
+                maxBytes, option, bytes));
   }
 
   /** Refuses the requests of a client whose values are too large, and returns the others. */

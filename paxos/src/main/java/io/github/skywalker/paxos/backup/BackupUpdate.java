@@ -88,12 +88,9 @@ final class BackupUpdate implements Closeable {
       throws IOException {
     if (after.instance() < before.instance()) {
       throw refusal(
-          "it has group "
-              + before.id()
-              + " at instance "
-              + before.instance()
-              + ", but the cluster is only at "
-              + after.instance());
+          String.format(
+              "it has group %s at instance %s, but the cluster is only at %s",
+              before.id(), before.instance(), after.instance()));
     }
     if (before.instance() == 0) {
       return;

@@ -32,12 +32,9 @@ final class SurvivorConflicts {
         PeerRecord known = peer.meta().peers().get(node.meta().nodeId());
         if (known != null && !known.hasDataId(node.meta().dataId())) {
           throw new IOException(
-              "The directories disagree: "
-                  + name(peer)
-                  + " knows another data directory for the node of "
-                  + name(node)
-                  + "."
-                  + ADVICE);
+              String.format(
+                  "The directories disagree: %s knows another data directory for the node of %s.%s",
+                  name(peer), name(node), ADVICE));
         }
       }
     }
@@ -73,16 +70,9 @@ final class SurvivorConflicts {
 
   private static IOException conflict(History one, History other, String difference) {
     return new IOException(
-        "The directories disagree in group "
-            + one.group
-            + ": "
-            + difference
-            + ". "
-            + one
-            + ", and "
-            + other
-            + "."
-            + ADVICE);
+        String.format(
+            "The directories disagree in group %s: %s. %s, and %s.%s",
+            one.group, difference, one, other, ADVICE));
   }
 
   private static String name(SurvivingNode node) {

@@ -132,12 +132,9 @@ final class TargetDirectory implements Closeable {
     long usable = disk.usableBytes(path);
     if (usable < bytes) {
       throw new IOException(
-          path
-              + " needs "
-              + mebibytes(bytes)
-              + " MiB, but its disk has only "
-              + mebibytes(usable)
-              + " MiB of free space");
+          String.format(
+              "%s needs %s MiB, but its disk has only %s MiB of free space",
+              path, mebibytes(bytes), mebibytes(usable)));
     }
   }
 

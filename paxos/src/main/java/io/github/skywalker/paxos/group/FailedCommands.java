@@ -316,12 +316,9 @@ public final class FailedCommands {
       for (Skip skip : parts.applier().skips().all()) {
         if (skip.instance() == instance && skip.command() == command) {
           String done =
-              "command "
-                  + command
-                  + " of instance "
-                  + instance
-                  + " is skipped, by instance "
-                  + skip.decidedAt();
+              String.format(
+                  "command %s of instance %s is skipped, by instance %s",
+                  command, instance, skip.decidedAt());
           log.warn("Group {}: {}.", context.groupLabel(), done);
           end(Status.OK, done);
           return true;

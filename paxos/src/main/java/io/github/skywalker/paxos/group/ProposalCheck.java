@@ -481,22 +481,16 @@ public final class ProposalCheck {
   private ProposeResult tooLarge(int bytes) {
     return ProposeResult.of(
         Status.TOO_LARGE,
-        "a proposal in group "
-            + labels.ofGroup(options.id())
-            + " has at most "
-            + options.maxProposalBytes()
-            + " bytes; got "
-            + bytes);
+        String.format(
+            "a proposal in group %s has at most %s bytes; got %s",
+            labels.ofGroup(options.id()), options.maxProposalBytes(), bytes));
   }
 
   private ProposeResult machinesLag(long unapplied) {
     return ProposeResult.of(
         Status.OVERLOADED,
-        "the machines of group "
-            + labels.ofGroup(options.id())
-            + " have not applied "
-            + unapplied
-            + " bytes that were decided; at most "
-            + options.maxUnappliedBytes());
+        String.format(
+            "the machines of group %s have not applied %s bytes that were decided; at most %s",
+            labels.ofGroup(options.id()), unapplied, options.maxUnappliedBytes()));
   }
 }

@@ -60,14 +60,11 @@ final class ClusterChoice {
         return new Choice(card, null);
       }
       doubt =
-          "only "
-              + found
-              + " of the "
-              + running.size()
-              + " running nodes that a cluster has named answer at the join addresses, which may"
-              + " be outdated. It joins that cluster if they lead to it for "
-              + PATIENCE.toMinutes()
-              + " minutes";
+          String.format(
+              "only %s of the %s running nodes that a cluster has named answer at the join"
+                  + " addresses, which may be outdated. It joins that cluster if they lead to it"
+                  + " for %s minutes",
+              found, running.size(), PATIENCE.toMinutes());
     }
     return new Choice(null, doubt);
   }

@@ -253,25 +253,17 @@ public final class NodeDirectory implements Closeable {
     NodeMeta meta = NodeMeta.decode(bytes, file);
     if (!meta.clusterName().equals(clusterName)) {
       throw new DamagedException(
-          directory
-              + " belongs to the cluster \""
-              + meta.clusterName()
-              + "\", not to \""
-              + clusterName
-              + "\", as "
-              + file
-              + " says. Nothing was changed; name the right directory or the right cluster.");
+          String.format(
+              "%s belongs to the cluster \"%s\", not to \"%s\", as %s says. Nothing was changed;"
+                  + " name the right directory or the right cluster.",
+              directory, meta.clusterName(), clusterName, file));
     }
     if (meta.nodeId() != nodeId) {
       throw new DamagedException(
-          directory
-              + " belongs to node "
-              + meta.nodeId()
-              + ", not to node "
-              + nodeId
-              + ", as "
-              + file
-              + " says. Nothing was changed; name the right directory or the right node.");
+          String.format(
+              "%s belongs to node %s, not to node %s, as %s says. Nothing was changed; name the"
+                  + " right directory or the right node.",
+              directory, meta.nodeId(), nodeId, file));
     }
     return meta;
   }

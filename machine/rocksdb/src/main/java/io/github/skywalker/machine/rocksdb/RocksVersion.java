@@ -42,15 +42,12 @@ record RocksVersion(int major, int minor) {
 
   static IOException unsupported(String found) {
     return new IOException(
-        "This program has "
-            + found
-            + " of org.rocksdb:rocksdbjni, but skywalker-rocksdb needs "
-            + OLDEST
-            + " or a later version "
-            + OLDEST.major
-            + ". No database was opened. Another dependency, such as Kafka Streams, has probably"
-            + " chosen it: declare rocksdbjni in your own build, in the version that"
-            + " skywalker-rocksdb names");
+        String.format(
+            "This program has %s of org.rocksdb:rocksdbjni, but skywalker-rocksdb needs %s or a"
+                + " later version %s. No database was opened. Another dependency, such as Kafka"
+                + " Streams, has probably chosen it: declare rocksdbjni in your own build, in the"
+                + " version that skywalker-rocksdb names",
+            found, OLDEST, OLDEST.major));
   }
 
   boolean isNewerThan(RocksVersion other) {

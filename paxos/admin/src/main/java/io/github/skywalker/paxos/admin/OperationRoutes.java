@@ -67,13 +67,8 @@ record OperationRoutes(Node node) {
     for (String name : given.query().parameters().keySet()) {
       if (!name.equals(NODE) && !names.contains(name)) {
         throw new IllegalArgumentException(
-            "\""
-                + name
-                + "\" is no parameter of "
-                + operation.name()
-                + "; it has "
-                + names
-                + " and node");
+            String.format(
+                "\"%s\" is no parameter of %s; it has %s and node", name, operation.name(), names));
       }
     }
     List<String> arguments = new ArrayList<>();

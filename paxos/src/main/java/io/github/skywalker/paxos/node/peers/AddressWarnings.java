@@ -43,16 +43,11 @@ public final class AddressWarnings {
     Optional<Member> remote = members.stream().filter(member -> !isLocal(member, self)).findFirst();
     if (address.isLoopbackAddress() && remote.isPresent()) {
       return Optional.of(
-          "Node "
-              + remote.get()
-              + " cannot connect to "
-              + self
-              + " from another computer: "
-              + self.host()
-              + " is the loopback address "
-              + address.getHostAddress()
-              + ". Use an address of the network, or correct the entry of the host name in"
-              + " /etc/hosts.");
+          String.format(
+              "Node %s cannot connect to %s from another computer: %s is the loopback address %s."
+                  + " Use an address of the network, or correct the entry of the host name in"
+                  + " /etc/hosts.",
+              remote.get(), self, self.host(), address.getHostAddress()));
     }
     return Optional.empty();
   }

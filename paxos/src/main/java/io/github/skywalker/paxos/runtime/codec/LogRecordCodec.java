@@ -218,15 +218,10 @@ public final class LogRecordCodec {
     byte format = head.hasRemaining() ? head.get() : 0;
     if (format != FORMAT && format != FORMAT_WITHOUT_STAMP) {
       throw new IOException(
-          "The log contains a record of format "
-              + format
-              + " for group "
-              + record.group()
-              + ", instance "
-              + record.instance()
-              + "; this version reads formats up to "
-              + FORMAT
-              + ". Use the version that has written it, or a newer one");
+          String.format(
+              "The log contains a record of format %s for group %s, instance %s; this version"
+                  + " reads formats up to %s. Use the version that has written it, or a newer one",
+              format, record.group(), record.instance(), FORMAT));
     }
     return head;
   }

@@ -65,12 +65,9 @@ public final class Directories {
     }
     if (!Files.isSameFile(former, resolved)) {
       throw new IOException(
-          given
-              + " can mean "
-              + resolved
-              + " or "
-              + former
-              + ", and both have data. Name one of them without \"..\".");
+          String.format(
+              "%s can mean %s or %s, and both have data. Name one of them without \"..\".",
+              given, resolved, former));
     }
     return resolved;
   }
