@@ -24,7 +24,8 @@ public final class OutOfMemoryWatch {
 
   /**
    * Reports an exception that the program has caught. If a lack of memory has caused it, all nodes
-   * of the process close, and all actions run. Allocates no memory.
+   * of the process close, and all actions run. The call can then block for a quarter of a second.
+   * Allocates no memory.
    */
   public static void check(Throwable failure) {
     MemoryAlarm.check(failure);

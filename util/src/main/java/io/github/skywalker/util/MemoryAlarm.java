@@ -1,5 +1,6 @@
 package io.github.skywalker.util;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,22 +13,21 @@ import org.slf4j.LoggerFactory;
  * Runs an action after an {@code OutOfMemoryError} in any part of the library. The thread for the
  * action, and some reserved memory, are allocated in advance.
  *
- * <p>The first thread that fails is often not the one that fills the memory. The thread that fills
- * it can also use up the released memory, until it fails itself. So the reserve is released in
- * pieces: one at each error, and one before each attempt to run the action.
+ * <p>The first thread that fails is often not the one that fills the memory, and that one would use
+ * up the reserve too. So a failed thread waits for a moment, in which the other one fails as well,
+ * and only then releases a piece of the reserve. A second piece remains for a later error.
  */
 public final class MemoryAlarm implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(MemoryAlarm.class);
 
-  private static final int PIECES = 8;
+  private static final int PIECES = 2;
 
-  /**
-   * The number of blocks in a piece. The blocks are small, so that no garbage collector needs a
-   * large contiguous area for them.
-   */
-  private static final int BLOCKS_OF_PIECE = 32;
+  /** G1 needs whole free regions, each of which has 1 to 32 MiB, or up to 1/1024 of the heap. */
+  private static final long PIECE_BYTES =
+      Math.max(4 << 20, Math.min(Runtime.getRuntime().maxMemory() / 512, 64 << 20));
 
+  /** The blocks of a piece are small, so that no collector needs a large contiguous area. */
   private static final int BLOCK_BYTES = 16 << 10;
 
   /**
@@ -38,10 +38,31 @@ public final class MemoryAlarm implements AutoCloseable {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private record Piece(byte[][] blocks, @Nullable Piece next) {}
+  /**
+   * The classes that threads need to catch an error and to raise the alarm. The first use of a
+   * class needs memory, also for a class of the JDK in a catch clause, so this list uses them
+   * early.
+   */
+  @SuppressWarnings("UnusedVariable")
+  private static final List<Class<?>> LOADED_EARLY =
+      List.of(
+          Throwable.class,
+          Error.class,
+          OutOfMemoryError.class,
+          Exception.class,
+          RuntimeException.class,
+          InterruptedException.class,
+          IOException.class,
+          LockSupport.class);
 
-  /** The memory that is still reserved. It is shared by all nodes of the process. */
-  private static volatile @Nullable Piece reserve;
+  /** The wait for a release has many parts, so that one long collection does not end it. */
+  private static final int PARTS_OF_PAUSE = 25;
+
+  /** The pieces of the reserve, for all nodes of the process. Guarded by the lock of the class. */
+  private static final @Nullable Object[] reserve = new Object[PIECES];
+
+  /** The number of pieces that are still reserved. Written under the lock of the class. */
+  private static volatile int pieces;
 
   /** The alarms that are not closed. Written under the lock of the class, and read without it. */
   private static volatile MemoryAlarm[] open = {};
@@ -67,11 +88,10 @@ public final class MemoryAlarm implements AutoCloseable {
    */
   public static synchronized MemoryAlarm start(String threadName, Runnable action) {
     FaultReport.load();
-    Piece all = null;
-    for (int i = 0; i < PIECES; i++) {
-      all = new Piece(new byte[BLOCKS_OF_PIECE][BLOCK_BYTES], all);
+    for (int i = pieces; i < PIECES; i++) {
+      reserve[i] = new byte[(int) (PIECE_BYTES / BLOCK_BYTES)][BLOCK_BYTES];
     }
-    reserve = all;
+    pieces = PIECES;
     MemoryAlarm alarm = new MemoryAlarm(threadName, action);
     List<MemoryAlarm> alarms = new ArrayList<>(List.of(open));
     alarms.add(alarm);
@@ -81,8 +101,8 @@ public final class MemoryAlarm implements AutoCloseable {
   }
 
   /**
-   * Raises all alarms if an exception was caused by a lack of memory. Allocates no memory. Thread:
-   * any.
+   * Raises all alarms if an exception was caused by a lack of memory. Can then block for a quarter
+   * of a second. Allocates no memory. Thread: any.
    */
   public static void check(Throwable fault) {
     Throwable cause = fault;
@@ -104,10 +124,17 @@ public final class MemoryAlarm implements AutoCloseable {
     return cause;
   }
 
+  /** Threads that fail at the same time release one piece together. */
   private static void release() {
-    Piece first = reserve;
-    if (first != null) {
-      reserve = first.next;
+    int left = pieces;
+    for (int i = 0; i < PARTS_OF_PAUSE && left > 0 && left == pieces; i++) {
+      LockSupport.parkNanos(PAUSE_NANOS / PARTS_OF_PAUSE);
+    }
+    synchronized (MemoryAlarm.class) {
+      if (left > 0 && left == pieces) {
+        reserve[left - 1] = null;
+        pieces = left - 1;
+      }
     }
   }
 
@@ -121,7 +148,6 @@ public final class MemoryAlarm implements AutoCloseable {
   }
 
   private boolean isDone() {
-    release();
     try {
       action.run();
       return true;
