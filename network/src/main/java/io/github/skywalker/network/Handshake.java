@@ -98,8 +98,9 @@ final class Handshake {
   @Nullable String flawOfIntroduction(Hello hello) {
     if (self.member().equals(member(hello)) && hello.getExpectedNode() != self.nodeId()) {
       return String.format(
-          "the connection is for node %s, which had this address, but this is node %s",
-          labels().ofNode(hello.getExpectedNode()), labels().ofNode(self.nodeId()));
+          "the connection is for node %s, which had this address, but it has reached the caller"
+              + " itself",
+          labels().ofNode(hello.getExpectedNode()));
     }
     String flaw = flaw(hello);
     if (flaw == null) {
@@ -108,7 +109,7 @@ final class Handshake {
     if (flaw == null && hello.getExpectedNode() != self.nodeId()) {
       flaw =
           String.format(
-              "the connection is for node %s, but this is node %s",
+              "the connection is for node %s, but it has reached node %s",
               labels().ofNode(hello.getExpectedNode()), self.member());
     }
     return flaw;
@@ -172,7 +173,7 @@ final class Handshake {
           NEWEST_VERSION);
     }
     if (!hello.getClusterName().equals(clusterName)) {
-      return "its cluster has another name";
+      return "its cluster has another name. Compare the option clusterName on both sides";
     }
     return null;
   }

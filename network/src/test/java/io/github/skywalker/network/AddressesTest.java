@@ -90,7 +90,7 @@ final class AddressesTest {
       a.network.know(new Member(2, "127.0.0.1", other.self.port()));
       Await.until(
           "the wrong node is a failure with a reason",
-          () -> a.network.failure(2).orElse("").contains("this is node 3"));
+          () -> a.network.failure(2).orElse("").contains("it has reached node 3"));
       a.network.know(b.self, AddressSource.SEEDS);
       a.awaitConnected(2);
     }
@@ -172,7 +172,10 @@ final class AddressesTest {
           () ->
               a.network
                   .failure(2)
-                  .equals(Optional.of("it refuses this node: its cluster has another name")));
+                  .equals(
+                      Optional.of(
+                          "it refuses this node: its cluster has another name."
+                              + " Compare the option clusterName on both sides")));
       try (TestNode right = TestNode.start(3)) {
         right.network.know(nobody(2));
         Await.until("nobody answers", () -> right.network.failure(2).isPresent());

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -90,6 +91,24 @@ final class OperatorSafetyTest {
     catalog.deleteGroup("single").join();
     refusal = refusalOf(catalog.findGroup("single"));
     assertTrue(refusal.contains("it was deleted"), refusal);
+  }
+
+  @Test
+  void aDeletionWithoutAMajorityOfTheCatalogIsRefusedAndDeletesNothing() throws IOException {
+    cluster = new ManagedCluster(directory, 3).startFirst(3);
+    int id = cluster.catalog(0).createGroup("kept", ManagedCluster.TYPE, 3).join();
+    cluster.stop(1);
+    cluster.stop(2);
+    Throwable refusal =
+        assertThrows(CompletionException.class, cluster.catalog(0).deleteGroup("kept")::join)
+            .getCause();
+    assertEquals(Status.UNAVAILABLE, ((NodeException) refusal).status());
+    assertTrue(
+        refusal.getMessage().contains("has not deleted the group \"kept\""), refusal::toString);
+
+    cluster.start(1);
+    cluster.start(2);
+    assertEquals(id, cluster.catalog(0).createGroup("kept", ManagedCluster.TYPE, 3).join());
   }
 
   /** Both survivors know the same instances to be chosen, so either may be the copied one. */

@@ -103,7 +103,7 @@ final class SendersTest {
       assertEquals(Status.OK, node.propose(healthy, bytes("node"), patient).join().status());
       assertEquals(Status.OK, client.group("healthy").propose(bytes("client")).join().status());
       String refusal = client.group("dead").propose(new byte[1]).join().detail();
-      assertTrue(refusal.contains("65536 proposals to group \"dead\" wait"), refusal);
+      assertTrue(refusal.contains("65536 proposals to group \"dead\" with"), refusal);
     }
   }
 }

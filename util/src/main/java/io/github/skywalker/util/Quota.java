@@ -125,14 +125,16 @@ public final class Quota {
     return takenBytes;
   }
 
-  /** Describes the present use and the bounds, for a refusal. {@code what} names the requests. */
-  public String refusal(String what) {
-    return describe(what, taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
+  /** Explains a refusal. {@code what} names the requests, and {@code options} their limits. */
+  public String refusal(String what, String options) {
+    String own = describe(what, taken(), takenBytes(), most, mostBytes);
+    String advice = "Send fewer at once, or raise " + options;
+    return "too many requests are pending: " + own + ", and " + within.refusal() + ". " + advice;
   }
 
   static String describe(String what, int taken, long bytes, long most, long mostBytes) {
-    String use = mostBytes == 0 ? "" : " with " + bytes + " bytes";
-    String bound = "; at most " + most + (mostBytes == 0 ? "" : " with " + mostBytes + " bytes");
-    return taken + " " + what + " wait" + use + (most == Integer.MAX_VALUE ? "" : bound);
+    String count = taken + " " + what + (most == Integer.MAX_VALUE ? "" : " (limit " + most + ")");
+    String limit = mostBytes == Long.MAX_VALUE ? "" : " (limit " + mostBytes + ")";
+    return mostBytes == 0 ? count : count + " with " + bytes + " bytes" + limit;
   }
 }

@@ -68,12 +68,12 @@ final class QuotaTest {
   void aRefusalContainsBothBounds() {
     first.take(7);
     assertEquals(
-        "1 proposals in group 1 wait with 7 bytes; at most 2 with 40 bytes;"
-            + " 1 proposals on this node wait with 7 bytes; at most 3 with 50 bytes",
-        first.refusal("proposals in group 1"));
+        "too many requests are pending:"
+            + " 1 proposals in group 1 (limit 2) with 7 bytes (limit 40),"
+            + " and 1 proposals on this node (limit 3) with 7 bytes (limit 50)."
+            + " Send fewer at once, or raise maxPendingProposals",
+        first.refusal("proposals in group 1", "maxPendingProposals"));
     assertEquals(
-        "0 reads wait; at most 5",
-        new RequestBounds("reads", 5, 0).refusal(),
-        "reads have no bytes");
+        "0 reads (limit 5)", new RequestBounds("reads", 5, 0).refusal(), "reads have no bytes");
   }
 }

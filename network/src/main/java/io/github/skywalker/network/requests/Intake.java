@@ -166,8 +166,9 @@ final class Intake {
       return null;
     }
     forgetIfUnused(group, account);
+    String options = "maxPendingProposals (in a client: maxPendingRequests) or maxPendingBytes";
     return fits
-        ? ProposeResult.of(Status.OVERLOADED, quota.refusal(what + group.describe(labels)))
+        ? ProposeResult.of(Status.OVERLOADED, quota.refusal(what + group.describe(labels), options))
         : ProposeResult.of(
             Status.TOO_LARGE,
             "at most " + shared.maxBytes() + " bytes may wait (maxPendingBytes); got " + bytes);

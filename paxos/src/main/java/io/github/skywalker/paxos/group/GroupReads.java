@@ -219,7 +219,8 @@ public final class GroupReads {
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(
           failure(
-              Status.OVERLOADED, places.refusal("read barriers in group " + context.groupLabel())));
+              Status.OVERLOADED,
+              places.refusal("read barriers in group " + context.groupLabel(), "maxPendingReads")));
     }
     CompletableFuture<@Nullable Object> future = newFuture(isOfLibrary);
     PendingRead read = new PendingRead(future, function, clock.nanos() + nanos, isOfLibrary);

@@ -310,7 +310,8 @@ public final class ProposalCheck {
     OptionalLong fence = how.masterVersion();
     Optional<Master> master = now.master();
     if (fence.isPresent() && (master.isEmpty() || master.get().version() != fence.getAsLong())) {
-      return refused(Status.CONFLICT, master, "the expected master version is not the current one");
+      String detail = "the expected master version is not the current one in group ";
+      return refused(Status.CONFLICT, master, detail + labels.ofGroup(options.id()));
     }
     if (!options.forwardToMaster() && options.useMaster() && !facts.leads()) {
       return refused(Status.NOT_MASTER, master, "this node is not master");
@@ -329,7 +330,9 @@ public final class ProposalCheck {
         ? null
         : ProposeResult.of(
             Status.OVERLOADED,
-            pending.refusal("proposals in group " + labels.ofGroup(options.id())));
+            pending.refusal(
+                "proposals in group " + labels.ofGroup(options.id()),
+                "maxPendingProposals or maxPendingBytes"));
   }
 
   /**

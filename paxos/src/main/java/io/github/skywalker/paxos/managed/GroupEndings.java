@@ -199,32 +199,49 @@ final class GroupEndings {
 
   /** See {@link Catalog#deleteGroup}. */
   CompletableFuture<Void> delete(String name) {
-    return whenCurrent(
-        () -> {
-          List<CatalogGroup> rows = view.catalog().groupOrShards(name);
-          List<EndedGroup> deleted = unconfirmed.get(name);
-          if (rows.isEmpty() && deleted != null) {
-            return awaitDeletion(name, deleted);
-          }
-          boolean areShards = !rows.isEmpty() && !rows.get(0).getName().equals(name);
-          if (rows.isEmpty() || (areShards && !view.hasFormat7())) {
-            throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
-          }
-          CatalogCommand.Builder command =
-              areShards
-                  ? CatalogCommand.newBuilder().setDeleteShards(name)
-                  : CatalogCommand.newBuilder().setDelete(name);
-          return forAll(rows, this::requireReachable)
-              .thenCompose(reachable -> access.submit(command))
-              .thenCompose(
-                  done ->
-                      awaitDeletion(
-                          name,
-                          ended(
-                              name,
-                              rows,
-                              areShards ? done.getShardsList() : List.of(done.getGroup()))));
-        });
+    return access
+        .catchUp()
+        .exceptionallyCompose(failure -> refuseDeletion(name, failure))
+        .thenComposeAsync(applied -> deleteNow(name), loop);
+  }
+
+  /** Turns a timeout before the deletion into a refusal, unless an earlier call has deleted. */
+  private CompletableFuture<Long> refuseDeletion(String name, Throwable failure) {
+    if (Throwables.getRootCause(failure) instanceof NodeException cause
+        && cause.status() == Status.TIMEOUT
+        && !unconfirmed.containsKey(name)) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          String.format(
+              "this call has not deleted the group \"%s\": node %s could not read the catalog in"
+                  + " time. Repeat the call when it reaches a majority of the catalog",
+              name, view.selfLabel()));
+    }
+    return CompletableFuture.failedFuture(failure);
+  }
+
+  private CompletableFuture<Void> deleteNow(String name) {
+    List<CatalogGroup> rows = view.catalog().groupOrShards(name);
+    List<EndedGroup> deleted = unconfirmed.get(name);
+    if (rows.isEmpty() && deleted != null) {
+      return awaitDeletion(name, deleted);
+    }
+    boolean areShards = !rows.isEmpty() && !rows.get(0).getName().equals(name);
+    if (rows.isEmpty() || (areShards && !view.hasFormat7())) {
+      throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
+    }
+    CatalogCommand.Builder command =
+        areShards
+            ? CatalogCommand.newBuilder().setDeleteShards(name)
+            : CatalogCommand.newBuilder().setDelete(name);
+    return forAll(rows, this::requireReachable)
+        .thenCompose(reachable -> access.submit(command))
+        .thenCompose(
+            done ->
+                awaitDeletion(
+                    name,
+                    ended(
+                        name, rows, areShards ? done.getShardsList() : List.of(done.getGroup()))));
   }
 
   private static <T> CompletableFuture<Void> forAll(

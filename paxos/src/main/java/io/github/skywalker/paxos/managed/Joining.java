@@ -181,7 +181,7 @@ final class Joining {
     }
     if (mayFound && delayNanos > 0) {
       log.info(
-          "Empty nodes with these options found a cluster by themselves, so lost disks can cause a"
+          "With these options, empty nodes create a cluster themselves, so lost disks can cause a"
               + " second cluster. In production, set {}. A new cluster is then founded with the"
               + " operation \"init\".",
           OptionNames.of("ManagedOptions.mayFound(false), or the option --join-only"));
@@ -296,7 +296,7 @@ final class Joining {
     } else if (hasMetOlder) {
       return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
     } else if (!addresses.areSteady()) {
-      return "it still listens for calls of an existing cluster";
+      return "it waits a moment, in case an existing cluster contacts it";
     }
     return unanswered;
   }

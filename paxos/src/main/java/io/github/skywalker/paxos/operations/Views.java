@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.operations;
 import static io.github.skywalker.paxos.operations.RowLabels.cell;
 
 import com.google.common.collect.ObjectArrays;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,7 +57,8 @@ final class Views {
    */
   static String withProblems(List<Row> rows, String... columns) {
     List<Row> lines = new ArrayList<>();
-    for (Row row : rows) {
+    Comparator<Row> byName = Comparator.comparing(row -> cell(row, "node"), Layout.NAME_ORDER);
+    for (Row row : rows.stream().sorted(byName).toList()) {
       List<String> problems = new ArrayList<>(row.all("problem"));
       row.all("warning").forEach(warning -> problems.add("warning: " + warning));
       for (String problem : problems.isEmpty() ? List.of("") : problems) {

@@ -42,7 +42,7 @@ class RolloutTest {
   @Timeout(600)
   void aStatefulSetKeepsItsJobsAndItsMapWhenEachDiskIsRenewed() throws Exception {
     // The nodes report that the address of a lost disk has a new node, also that node itself.
-    check("statefulset.yaml", 1, warning -> warning.contains("but this is node"));
+    check("statefulset.yaml", 1, warning -> warning.contains("but it has reached"));
   }
 
   private void check(String manifest, int rollouts, Predicate<String> isExpected) throws Exception {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -172,6 +173,7 @@ record Problem(Level level, String title, String reason, String advice, List<Int
         layout.nodes().stream()
             .filter(host -> !host.isUp() && host.state() != Layout.State.LOST)
             .filter(host -> host.state() == Layout.State.ACTIVE || host.replicas() > 0)
+            .sorted(Comparator.comparing(Problem::address, Layout.NAME_ORDER))
             .collect(Collectors.groupingBy(Layout.Host::zone, TreeMap::new, Collectors.toList()));
     down.forEach(
         (zone, hosts) ->
@@ -179,8 +181,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
                 new Problem(
                     Level.ERROR,
                     count(hosts, "node is", "nodes are") + " down in zone " + zone + ".",
-                    names(hosts, host -> Address.of(host.member()).toString()),
-                    "Start such a node again, or drain it if it will not return.",
+                    names(hosts, Problem::address),
+                    adviceForDown(layout, stopped),
                     hosts.stream().limit(MAX_NAMES).map(host -> host.member().nodeId()).toList())));
     List<Layout.Group> lacking =
         layout.groups().stream().filter(Layout.Group::lacksReplicas).toList();
@@ -204,6 +206,23 @@ record Problem(Level level, String title, String reason, String advice, List<Int
     return problems;
   }
 
+  /** A drain needs a majority of the catalog, and enough other nodes for the replicas. */
+  private static String adviceForDown(Layout layout, List<Layout.Group> stopped) {
+    if (stopped.stream().anyMatch(group -> group.id() == Catalog.GROUP)) {
+      return "Start such a node again. No node can be drained until the catalog has a majority.";
+    }
+    var active = layout.nodes().stream().filter(host -> host.state() == Layout.State.ACTIVE);
+    long usable = active.filter(Layout.Host::isUp).count();
+    return layout.groups().stream()
+            .anyMatch(group -> group.id() != Catalog.GROUP && group.wantedReplicas() > usable)
+        ? "Start such a node again. If it will not return, add a node, and then drain the old one."
+        : "Start such a node again, or drain it if it will not return.";
+  }
+
+  private static String address(Layout.Host host) {
+    return Address.of(host.member()).toString();
+  }
+
   private static String name(Layout.Group group) {
     return group.id() == Catalog.GROUP ? "the catalog" : group.name();
   }
@@ -214,8 +233,9 @@ record Problem(Level level, String title, String reason, String advice, List<Int
 
   private static <T> String names(List<T> all, Function<T, String> name) {
     return all.stream()
-        .limit(MAX_NAMES)
         .map(name)
+        .sorted(Layout.NAME_ORDER)
+        .limit(MAX_NAMES)
         .collect(Collectors.joining(", ", "", all.size() > MAX_NAMES ? ", …" : ""));
   }
 

@@ -300,7 +300,8 @@ function showGroup(line, group) {
   const [list, problem] = members.firstElementChild.children;
   const mayAct = token() !== "";
   const focused = [...list.children].indexOf(document.activeElement);
-  match(list, group.members, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isWitness(member)}`,
+  const ordered = [...group.members].sort((a, b) => byName(nodeName(a), nodeName(b)));
+  match(list, ordered, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isWitness(member)}`,
     member => createMember(group, member, mayAct), () => {});
   // The button of a new master was replaced. Without this, the next tab key would begin at the top.
   if (focused >= 0 && !list.contains(document.activeElement)) list.children[focused]?.focus();

@@ -114,6 +114,23 @@ final class ManagedPageTest {
   }
 
   @Test
+  void theMembersOfAGroupAreOrderedByAddress() throws Exception {
+    open(cluster.startFirst(3).node(0));
+    browser.await("nodes.length === 3");
+    String shown =
+        browser.run(
+            """
+            const line = row($('groups'), 6);
+            showGroup(line, {group: 1, members: nodes.map(node => node.id).reverse(), problem: '',
+              chosenUpTo: 0, lag: 0, pending: 0});
+            return String(nodes.every((node, i) =>
+              line.querySelector('.members').children[i].textContent.includes(node.address)));
+            """
+                .replace('\n', ' '));
+    assertTrue(shown.contains("true"), shown);
+  }
+
+  @Test
   void thePageShowsAFailedCommandWithALongException() throws Exception {
     cluster.managedOptions =
         managed ->

@@ -486,7 +486,7 @@ public final class MasterBalancer {
     } else if (!plan.isComplete()) {
       pauseFrom(now); // The members that lag may catch up.
     } else if (moved > 0) {
-      log.info("{} groups were handed over to other nodes, to balance the masters.", moved);
+      log.info("Groups handed over to other nodes, to balance the masters: {}.", moved);
       moved = 0;
     }
   }

@@ -191,11 +191,12 @@ public final class Planner {
       }
     }
     if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
+      var removed = plan.getRemovedNodesList();
       log.info(
-          "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
+          "The catalog has a new plan. Moves to start: {}; to cancel: {}; nodes to remove: {}.",
           plan.getStartedCount(),
           plan.getCancelledCount(),
-          view.labels().ofNodes(plan.getRemovedNodesList()));
+          removed.isEmpty() ? "none" : view.labels().ofNodes(removed));
     }
     tasks.run(
         Tasks.PLAN,
