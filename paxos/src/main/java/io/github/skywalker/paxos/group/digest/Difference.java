@@ -90,7 +90,9 @@ record Difference(
   /** Returns the nodes that differ from the majority; all nodes if there is no majority. */
   SortedSet<Integer> suspects() {
     SortedSet<Integer> suspects = new TreeSet<>();
-    nodes.subList(isDecided ? 1 : 0, nodes.size()).forEach(suspects::addAll);
+    for (SortedSet<Integer> differing : nodes.subList(isDecided ? 1 : 0, nodes.size())) {
+      suspects.addAll(differing);
+    }
     return suspects;
   }
 
