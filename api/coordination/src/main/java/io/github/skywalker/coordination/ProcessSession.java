@@ -334,16 +334,26 @@ final class ProcessSession {
     Environment.Timer limit =
         environment.schedule(Math.min(leaseNanos, Hold.RELEASE_NANOS), () -> closed.complete(null));
     var unused = closed.thenRun(limit::cancel);
+    proposeEnd();
+  }
+
+  /**
+   * Repeats the command if its outcome is unknown, as after an expired session, because no renewal
+   * follows that would repair its loss. It is the last command, and a second one has no effect.
+   */
+  private void proposeEnd() {
     link.then(
         link.propose(
             new Bytes().tag(Protocol.END_LEASE).number(owner.lease()).number(Protocol.ANY)),
         none -> closed.complete(null),
         failure -> {
-          log.info(
-              "The lease of {} ends by itself: {}",
-              owner.process(),
-              ControlResult.ofFailure(failure).detail());
-          closed.complete(null);
+          ControlResult result = ControlResult.ofFailure(failure);
+          if (result.status() == Status.TIMEOUT && !closed.isDone()) {
+            proposeEnd();
+          } else {
+            log.info("The lease of {} ends by itself: {}", owner.process(), result.detail());
+            closed.complete(null);
+          }
         });
   }
 }
