@@ -59,7 +59,7 @@ final class Intake {
     Account(long now) {
       this.proposals = new Quota(shard, shared);
       this.queries = new Quota(shard, shared);
-      this.queue = new QueueLimit(SHORT_NANOS, now);
+      this.queue = new QueueLimit(SHORT_NANOS, 0, now);
     }
 
     boolean hasRequests() {

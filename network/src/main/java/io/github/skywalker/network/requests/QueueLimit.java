@@ -24,6 +24,9 @@ public final class QueueLimit {
   /** A queue stands after this many periods. */
   private static final int STANDING_PERIODS = 2;
 
+  /** An overload ends after two periods without a refusal, and at the earliest after this time. */
+  private final long minCalmNanos;
+
   /** The wait in a short queue, and the least length of a period. */
   private long shortNanos;
 
@@ -44,7 +47,8 @@ public final class QueueLimit {
   /** The refusal for the present period. Cached, since its text is expensive to build. */
   private @Nullable ProposeResult refusal;
 
-  public QueueLimit(long shortNanos, long now) {
+  public QueueLimit(long shortNanos, long minCalmNanos, long now) {
+    this.minCalmNanos = minCalmNanos;
     this.shortNanos = shortNanos;
     this.periodStart = now;
   }
@@ -69,9 +73,13 @@ public final class QueueLimit {
     return waiting < MIN_LENGTH + Math.max(usual, (double) answersInPeriod);
   }
 
-  /** Whether the group has answered nothing for longer than it takes to begin an overload. */
+  /** Whether the group has answered nothing for longer than it takes to end an overload. */
   public boolean isSilent(long now) {
-    return now - periodStart > (STANDING_PERIODS + 1) * shortNanos;
+    return now - periodStart > shortNanos + calmNanos();
+  }
+
+  private long calmNanos() {
+    return Math.max(2 * shortNanos, minCalmNanos);
   }
 
   /** Whether {@link #admits} can return false. Thread: any. */
@@ -85,7 +93,7 @@ public final class QueueLimit {
    * @param longestNanos the longest expected wait that begins no overload
    */
   public boolean admits(long waiting, long longestNanos, long now) {
-    if (isOverloaded && now - refusedAt >= 2 * shortNanos) {
+    if (isOverloaded && now - refusedAt >= calmNanos()) {
       isOverloaded = false;
     }
     return isOverloaded

@@ -65,6 +65,9 @@ public final class ProposalCheck {
   /** After a longer wait, a group is busy even if few proposals wait on the node. */
   static final long SLOW_WAIT_NANOS = 1_000_000_000;
 
+  /** A shorter gap in the answers or refusals, such as a garbage collection, ends no overload. */
+  private static final long CALM_NANOS = 1_000_000_000;
+
   /** The rate refuses nothing while fewer proposals wait on the node, or in the group. */
   static final int FREE_ON_NODE = 8192;
 
@@ -151,7 +154,7 @@ public final class ProposalCheck {
     this.pending =
         new Quota(options.id(), options.maxPendingProposals(), options.maxPendingBytes(), ofNode);
     this.ofNode = ofNode;
-    this.queue = new QueueLimit(SHORT_WAIT_NANOS, now);
+    this.queue = new QueueLimit(SHORT_WAIT_NANOS, CALM_NANOS, now);
   }
 
   /**

@@ -105,8 +105,18 @@ final class ProposalCheckTest {
     assertTrue(refusal.detail().contains("group 3 answers 100000 "), refusal::toString);
     assertEquals(100, answer(100, SHORT - 1));
     assertEquals(0, answer(500, SHORT + 100), "admits only a short queue during an overload");
-    assertEquals(500, answer(500, SHORT - 1));
+    assertEquals(1_000, answer(1_000, SHORT - 1));
     assertEquals(500, answer(500, 2 * SHORT));
+  }
+
+  @Test
+  void aPauseOfTheProcessEndsNoOverload() {
+    answer(1_000, 3 * SHORT);
+    answer(50, SHORT / 2);
+    now += 500 * MILLI;
+
+    assertEquals(Status.OVERLOADED, offer(3 * SHORT).status());
+    assertEquals(0, answer(300, 3 * SHORT));
   }
 
   @Test
@@ -128,9 +138,9 @@ final class ProposalCheckTest {
   @Test
   void proposalsWaitForTheNextMasterWithoutThisLimit() {
     answer(1_000, 3 * SHORT);
-    for (int millis = 1; millis <= 1_000; millis++) {
+    for (int millis = 1; millis <= 2_000; millis++) {
       now += MILLI;
-      assertEquals(millis > 300, offer(3 * SHORT) == null);
+      assertEquals(millis > 1_100, offer(3 * SHORT) == null);
     }
   }
 
