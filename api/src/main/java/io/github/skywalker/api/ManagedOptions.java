@@ -76,8 +76,9 @@ public final class ManagedOptions {
    * founded only if the nodes at all {@link #join} addresses agree. A node joins an existing
    * cluster in either case.
    *
-   * <p>Default: true. Set it to false once the cluster exists. Otherwise, if all nodes at the join
-   * addresses lose their disks while no other node can reach them, they found a second cluster.
+   * <p>Default: true. In production, set it to false, and call {@link Catalog#foundCluster} once.
+   * Otherwise, if all nodes at the join addresses lose their disks while no other node can reach
+   * them, they found a second cluster.
    */
   public boolean mayFound() {
     return values.mayFound;

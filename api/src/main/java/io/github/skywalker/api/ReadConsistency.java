@@ -5,8 +5,8 @@ public enum ReadConsistency {
   /**
    * The read sees every value that was acknowledged on any node before the call. This does not
    * depend on clocks. A majority of the members confirms that the master still leads: one round
-   * trip on the master, two on other nodes, and no disk write. All barriers that wait at the same
-   * time share these messages.
+   * trip on the master, up to two on other nodes, and no disk write. All barriers that wait at the
+   * same time share these messages.
    */
   LINEARIZABLE,
   /** The same as {@link #LINEARIZABLE}. */

@@ -13,12 +13,11 @@ import java.util.function.IntUnaryOperator;
  * replaced while the program runs, in any order: see {@link TlsFiles}. Two or all three can be the
  * same file.
  *
- * <p>The certificate of a node must contain its identity: the URI {@code
- * skywalker://CLUSTER/node/ID} among the subject alternative names, as {@link #nodeUri} writes it.
- * A node accepts a peer only if its certificate names the id that the peer claims, in the same
- * cluster. So a stolen key can be used to impersonate one node only. Certificates without such a
- * URI are for clients of the application. If a certificate is restricted to certain extended key
- * usages, that of a node needs both {@code serverAuth} and {@code clientAuth}.
+ * <p>A certificate must have a URI among its subject alternative names. All nodes of a managed
+ * cluster can share {@link #nodeUri(String)}, and a client needs {@link #clientUri(String)}. A node
+ * with static groups needs {@link #nodeUri(String, int)} with its own id, so its key can be used to
+ * impersonate only that node. If a certificate is restricted to certain extended key usages, that
+ * of a node needs both {@code serverAuth} and {@code clientAuth}.
  *
  * @param certificate the program's own certificate, followed by the certificates of intermediate
  *     authorities, if any
