@@ -142,8 +142,11 @@ public record Layout(
    * @param untilReplacement the time until the cluster stops waiting for the node; zero if it has.
    *     Its replicas then move to the nodes that can take them. Empty while too many nodes are down
    *     for that; see {@link Layout#notes}.
+   * @param mayBeOlder whether the node was already down when this one started. The cluster may then
+   *     stop waiting for it earlier.
    */
-  public record Absence(Duration duration, Optional<Duration> untilReplacement) {}
+  public record Absence(
+      Duration duration, Optional<Duration> untilReplacement, boolean mayBeOlder) {}
 
   /**
    * The volume of a node's data directory.

@@ -4,12 +4,14 @@ import static io.github.skywalker.paxos.ManagedCluster.TYPE;
 import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -27,10 +29,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +73,32 @@ final class ManagedFaultsTest {
             .replicas()
             .get(0)
             .nodeId());
+  }
+
+  @Test
+  void aNodeThatStartsDuringAnOutageKnowsThatItHasMissedTheBeginning() throws IOException {
+    cluster.startFirst(4).awaitSettled(0, layout -> layout.nodes().size() == 4);
+    int down = cluster.id(3);
+    cluster.stop(3);
+    assertFalse(awaitAbsence(0, down).mayBeOlder());
+
+    cluster.stop(0);
+    cluster.start(0).ready().join();
+
+    assertTrue(awaitAbsence(0, down).mayBeOlder());
+    assertFalse(awaitAbsence(1, down).mayBeOlder());
+  }
+
+  private Layout.Absence awaitAbsence(int place, int node) {
+    Function<Layout, Optional<Layout.Absence>> absence =
+        layout ->
+            layout.nodes().stream()
+                .filter(host -> host.member().nodeId() == node)
+                .flatMap(host -> host.absence().stream())
+                .findFirst();
+    return absence
+        .apply(cluster.awaitLayout(place, layout -> absence.apply(layout).isPresent()))
+        .orElseThrow();
   }
 
   @Test

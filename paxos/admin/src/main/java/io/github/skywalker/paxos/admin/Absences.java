@@ -5,61 +5,63 @@ import io.github.skywalker.api.Layout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the page since when a node is down, and when its replicas will be replaced. */
 final class Absences {
   private Absences() {}
 
   /**
-   * Returns the fields for a node that is down; none for other nodes. They have {@code downSince},
-   * and for a node with replicas either {@code replacedAt} or the reason {@code notReplaced}.
+   * Returns the fields for a node that is down; none for other nodes. Of its {@code replicas}, the
+   * numbers in {@code notReplaced} cannot be replaced, each for the reason in its key. The others
+   * are replaced at {@code replacedAt}.
    *
    * @param overview contains all groups of the nodes that are down
    * @param now the time of the overview, in milliseconds since 1970
    */
   static Map<String, Object> json(Layout overview, int nodeId, long now) {
-    Map<String, Object> json = new TreeMap<>();
-    for (Layout.Host host : overview.nodes()) {
-      if (host.member().nodeId() != nodeId || host.absence().isEmpty()) {
-        continue;
-      }
-      Layout.Absence absence = host.absence().get();
-      json.put("downSince", now - absence.duration().toMillis());
-      if (host.replicas() > 0) {
-        Optional<Duration> left = absence.untilReplacement();
-        Optional<String> obstacle = obstacle(overview, nodeId);
-        if (obstacle.isEmpty() && left.isPresent()) {
-          json.put("replacedAt", now + left.get().toMillis());
-        } else {
-          json.put("notReplaced", obstacle.orElse("too many nodes are down"));
-        }
-      }
-    }
-    return json;
-  }
-
-  /** Returns the reason why no replica of a node can be replaced, however long it is down. */
-  private static Optional<String> obstacle(Layout overview, int nodeId) {
-    if (overview.groups().stream()
-        .anyMatch(group -> group.id() == Catalog.GROUP && !group.hasMajority())) {
-      return Optional.of("the catalog has no majority");
-    }
-    if (overview.isPaused()) {
-      return Optional.of("moves are paused");
+    Layout.Absence absence =
+        overview.nodes().stream()
+            .filter(host -> host.member().nodeId() == nodeId)
+            .flatMap(host -> host.absence().stream())
+            .findFirst()
+            .orElse(null);
+    if (absence == null) {
+      return Map.of();
     }
     List<Layout.Group> own =
         overview.groups().stream().filter(group -> group.hasMember(nodeId)).toList();
-    if (own.isEmpty()) {
-      return Optional.empty();
+    boolean catalogWorks =
+        overview.groups().stream()
+            .noneMatch(each -> each.id() == Catalog.GROUP && !each.hasMajority());
+    Map<String, Integer> notReplaced = new TreeMap<>();
+    for (Layout.Group group : own) {
+      String why =
+          catalogWorks ? obstacle(overview, group, absence) : "the catalog has no majority";
+      if (why != null && group.move().filter(move -> move.from() == nodeId).isEmpty()) {
+        notReplaced.merge(why, 1, Integer::sum);
+      }
     }
-    if (own.stream().noneMatch(Layout.Group::hasMajority)) {
-      return Optional.of("their groups have no majority");
+    return Map.ofEntries(
+        Map.entry("downSince", now - absence.duration().toMillis()),
+        Map.entry("mayBeOlder", absence.mayBeOlder()),
+        Map.entry("replicas", own.size()),
+        Map.entry("notReplaced", notReplaced),
+        Map.entry("replacedAt", now + absence.untilReplacement().orElse(Duration.ZERO).toMillis()));
+  }
+
+  /** Returns the reason why waiting does not replace the replica of a group; null if it does. */
+  private static @Nullable String obstacle(
+      Layout overview, Layout.Group group, Layout.Absence absence) {
+    if (overview.isPaused()) {
+      return "moves are paused";
+    } else if (!group.hasMajority()) {
+      return "a group needs a majority for that";
+    } else if (!hasTarget(overview, group)) {
+      return "no spare node is running";
     }
-    return own.stream().anyMatch(group -> group.hasMajority() && hasTarget(overview, group))
-        ? Optional.empty()
-        : Optional.of("no other node can take them");
+    return absence.untilReplacement().isEmpty() ? "too many nodes are down" : null;
   }
 
   private static boolean hasTarget(Layout overview, Layout.Group group) {

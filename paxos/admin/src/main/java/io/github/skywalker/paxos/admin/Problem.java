@@ -166,8 +166,7 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               Level.ERROR,
               count(stopped, "group has", "groups have") + " no majority.",
               names(stopped, Problem::name),
-              "Start their nodes again with their own data directories. These groups cannot serve"
-                  + " or be moved until then."));
+              adviceForStopped(layout, stopped)));
     }
     Map<String, List<Layout.Host>> down =
         layout.nodes().stream()
@@ -192,8 +191,8 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               Level.WARNING,
               count(lacking, "group lacks", "groups lack") + " replicas.",
               names(lacking, Problem::name),
-              "The cluster creates them if it has enough nodes. It first waits some time for a node"
-                  + " that is down."));
+              "The cluster creates them on spare nodes. For a node that is down, the error above"
+                  + " says when, or why not."));
     }
     if (layout.isPaused()) {
       problems.add(
@@ -204,6 +203,16 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               "Run resume-moves. Until then, lost replicas are not replaced."));
     }
     return problems;
+  }
+
+  private static String adviceForStopped(Layout layout, List<Layout.Group> stopped) {
+    return layout.nodes().stream()
+            .filter(host -> !host.isUp())
+            .map(host -> host.member().nodeId())
+            .anyMatch(id -> stopped.stream().anyMatch(group -> group.hasMember(id)))
+        ? "Start the members that are down, with their own data directories. A group cannot serve"
+            + " or be moved without a majority."
+        : "All members run, but too few of them vote. Their problems are listed below.";
   }
 
   /** A drain needs a majority of the catalog, and enough other nodes for the replicas. */

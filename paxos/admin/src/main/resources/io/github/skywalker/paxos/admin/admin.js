@@ -185,8 +185,12 @@ function createProblem(problem) {
 }
 
 function downSince(id) {
-  const since = nodes.find(node => node.id === id)?.downSince;
-  return since ? `down since ${clock(since)}` : "";
+  const node = nodes.find(each => each.id === id);
+  return node?.downSince ? `down since ${timeOfAbsence(node, node.downSince)}` : "";
+}
+
+function timeOfAbsence(node, time) {
+  return clock(time) + (node.mayBeOlder ? " or earlier" : "");
 }
 
 /** Adds a line for each node that a problem reports as down. The lines replace the list in its reason, unless that has more nodes. */
@@ -197,9 +201,13 @@ function showAbsences(item, problem, now) {
 }
 
 function replacement(node, now) {
-  if (node.notReplaced) return `Its replicas are not replaced, because ${node.notReplaced}.`;
-  if (!node.replacedAt) return "It has no replicas.";
-  return node.replacedAt > now ? `Its replicas will be replaced at ${clock(node.replacedAt)}.` : "Its replicas are being replaced where another node can take them.";
+  if (!node.replicas) return "It has no replicas.";
+  const some = number => number === node.replicas ? "Its replicas" : `${count(number)} of its ${count(node.replicas)} replicas`;
+  const obstacles = Object.entries(node.notReplaced);
+  const replaced = obstacles.reduce((rest, [, number]) => rest - number, node.replicas);
+  const sentences = obstacles.map(([reason, number]) => `${some(number)} cannot be replaced, because ${reason}.`);
+  const when = node.replacedAt > now ? `at ${timeOfAbsence(node, node.replacedAt)}` : "as soon as possible";
+  return (replaced ? [`${some(replaced)} will be replaced ${when}.`, ...sentences] : sentences).join(" ");
 }
 
 const STATES = {

@@ -247,7 +247,7 @@ final class ManagedPageTest {
     cluster.stop(1);
 
     awaitText("problems", cluster.address(1) + " has been down since ");
-    awaitText("problems", "Its replicas are not replaced, because no other node can take them.");
+    awaitText("problems", "Its replicas cannot be replaced, because no spare node is running.");
     awaitText("nodes", "down since ");
     String down = "nodes.find(node => node.downSince)";
     long since = Long.parseLong(browser.run("return String(" + down + ".downSince)"));
@@ -262,6 +262,17 @@ final class ManagedPageTest {
     browser.setScreen(390, 844, true, true);
     browser.await("document.documentElement.scrollWidth <= 390");
     picture("down-phone", 390, 1100);
+
+    node.group("wide").create(ManagedCluster.TYPE, 4).get(30, TimeUnit.SECONDS);
+    awaitText("problems", "2 of its 3 replicas will be replaced at ");
+    awaitText("problems", "1 of its 3 replicas cannot be replaced, because no spare node");
+    assertEquals("false", browser.run("return document.body.innerText.includes('or earlier')"));
+
+    server.close();
+    cluster.stop(0);
+    open(cluster.start(0));
+    awaitText("problems", " or earlier. 2 of its 3 replicas will be replaced at ");
+    picture("down-after-restart", 1280, 1400);
 
     cluster.start(1);
     browser.await("!document.body.innerText.includes('down since')");
@@ -347,7 +358,7 @@ final class ManagedPageTest {
     awaitText("problems", "1 node is down in zone zone-1.");
     awaitText("problems", "Moves are paused.");
     awaitText("problems", lacking + " groups lack replicas.");
-    awaitText("problems", "Its replicas are not replaced, because moves are paused.");
+    awaitText("problems", "Its replicas cannot be replaced, because moves are paused.");
     browser.show("groups");
     awaitText("placement", NAME);
     awaitCount(".host.down", 1);

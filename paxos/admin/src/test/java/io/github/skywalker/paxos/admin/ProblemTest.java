@@ -15,6 +15,11 @@ import org.junit.jupiter.api.Test;
 /** The problems of a managed cluster whose groups are on the nodes 1 to 3. */
 final class ProblemTest {
   private static List<Problem> problems(int nodes, int down) {
+    return problems(nodes, down, down);
+  }
+
+  /** The first nodes are down, and the first members do not vote. */
+  private static List<Problem> problems(int nodes, int down, int notVoting) {
     List<Layout.Host> hosts =
         IntStream.rangeClosed(1, nodes)
             .mapToObj(
@@ -27,7 +32,9 @@ final class ProblemTest {
                         1))
             .toList();
     List<Layout.Replica> replicas =
-        IntStream.rangeClosed(1, 3).mapToObj(id -> new Layout.Replica(id, id > down, 0)).toList();
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(id -> new Layout.Replica(id, id > notVoting, 0))
+            .toList();
     List<Layout.Group> groups = new ArrayList<>();
     for (String name : List.of("", "zeta", "tenant-10", "tenant-2", "beta", "Alpha")) {
       groups.add(
@@ -43,6 +50,12 @@ final class ProblemTest {
     assertEquals("Alpha, beta, tenant-2, tenant-10, the catalog, …", problems.get(0).reason());
     assertEquals("db9:7001, db10:7001", problems.get(1).reason());
     assertEquals(List.of(2, 1), problems.get(1).downNodes());
+  }
+
+  @Test
+  void aStartIsAdvisedForAGroupWithoutAMajorityOnlyIfAMemberIsDown() {
+    assertTrue(problems(3, 2).get(0).advice().startsWith("Start the members"));
+    assertTrue(problems(3, 0, 3).get(0).advice().startsWith("All members run"));
   }
 
   @Test

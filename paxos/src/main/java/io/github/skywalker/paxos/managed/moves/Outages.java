@@ -40,20 +40,25 @@ public final class Outages {
   private static final class Outage {
     final long since;
 
+    /** Whether this node has not seen the beginning. */
+    final boolean mayBeOlder;
+
     /**
      * The last departure that the catalog has shown. If it is gone, the node runs behind a cut
      * link, and is not marked again.
      */
     Departure marked = Departure.STAYS;
 
-    Outage(long since) {
+    Outage(long since, boolean mayBeOlder) {
       this.since = since;
+      this.mayBeOlder = mayBeOlder;
     }
   }
 
   private final ClusterView view;
   private final ManagedOptions options;
   private final long ephemeralNanos;
+  private List<Placement.Site> lastSites = List.of();
   private volatile Map<Integer, Outage> outages = Map.of();
   private volatile Set<Integer> possiblyLost = Set.of();
   private volatile boolean areMany;
@@ -74,7 +79,7 @@ public final class Outages {
     for (CatalogNode node : nodes) {
       int id = node.getMember().getNode();
       if (!view.isUp(id)) {
-        Outage outage = outages.getOrDefault(id, new Outage(now));
+        Outage outage = outages.containsKey(id) ? outages.get(id) : new Outage(now, !wasListed(id));
         outage.marked =
             node.getDeparture() == Departure.STAYS ? outage.marked : node.getDeparture();
         present.put(id, outage);
@@ -99,7 +104,12 @@ public final class Outages {
       Placement.Site site = Placement.Site.of(node, !present.containsKey(id), leaves);
       sites.add(site.isUp() && !view.works(id) ? site.withoutSpace() : site);
     }
+    lastSites = sites;
     return sites;
+  }
+
+  private boolean wasListed(int id) {
+    return lastSites.stream().anyMatch(site -> site.id() == id);
   }
 
   /** Whether the absence of a node is no sign of a fault of the network. */
@@ -118,11 +128,10 @@ public final class Outages {
   }
 
   private String describeMany(int down, int active) {
-    return down
-        + " of "
-        + active
-        + " nodes are down, more than ManagedOptions.maxDownPercent allows, so their"
-        + " replicas are not created elsewhere"
+    return String.format(
+            "%s of %s nodes are down. More than %s %% suggest a fault of the network, so their"
+                + " replicas are not created elsewhere",
+            down, active, options.maxDownPercent())
         + (possiblyLost.isEmpty()
             ? ""
             : ". Drain the nodes that will not return. A group that has lost its majority with them"
@@ -176,7 +185,10 @@ public final class Outages {
     boolean isHeld = stays && areMany && !isExplained(node);
     Duration left = Duration.ofNanos(stays ? Math.max(0, patienceFor(node) - down) : 0);
     return Optional.of(
-        new Layout.Absence(Duration.ofNanos(down), isHeld ? Optional.empty() : Optional.of(left)));
+        new Layout.Absence(
+            Duration.ofNanos(down),
+            isHeld ? Optional.empty() : Optional.of(left),
+            outage.mayBeOlder));
   }
 
   /** Returns the departures that the catalog must note, for the result of {@link #check}. */
