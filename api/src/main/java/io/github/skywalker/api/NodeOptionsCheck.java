@@ -149,14 +149,10 @@ final class NodeOptionsCheck {
     Checks.that(
         largest <= options.maxFrameBytes() && largest <= options.segmentBytes() / 2,
         () ->
-            "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
-                + " most NodeOptions.maxFrameBytes, "
-                + options.maxFrameBytes()
-                + ", and at most half of NodeOptions.segmentBytes, "
-                + options.segmentBytes()
-                + "; it is "
-                + largest
-                + " for group "
-                + group.id());
+            String.format(
+                "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be"
+                    + " at most NodeOptions.maxFrameBytes, %s, and at most half of"
+                    + " NodeOptions.segmentBytes, %s; it is %s for group %s",
+                options.maxFrameBytes(), options.segmentBytes(), largest, group.id()));
   }
 }

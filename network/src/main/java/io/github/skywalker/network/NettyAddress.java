@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,9 +103,12 @@ public final class NettyAddress implements BoundAddress {
             .awaitUninterruptibly();
     if (bound.cause() != null) {
       IOException failure =
-          new IOException(
-              "Cannot listen on " + address + ": " + ExceptionText.rawMessage(bound.cause()),
-              bound.cause());
+          new BindException(
+              String.format(
+                  "Cannot listen on %s: %s. Choose a port that is free, and that this user may"
+                      + " open",
+                  address, ExceptionText.rawMessage(bound.cause())));
+      failure.initCause(bound.cause());
       throw Descriptors.explain(address, failure);
     }
     return bound.channel();

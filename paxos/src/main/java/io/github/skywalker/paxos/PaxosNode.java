@@ -160,7 +160,8 @@ public final class PaxosNode implements Node {
 
   private static Node start(NodeOptions options, World world) throws IOException {
     NodeOptions identified = withNodeId(options, world);
-    AddressWarnings.of(identified.self(), foundingMembers(options)).ifPresent(log::warn);
+    String option = options.managed().isPresent() ? "ManagedOptions.address" : "NodeOptions.self";
+    AddressWarnings.of(identified.self(), foundingMembers(options), option).ifPresent(log::warn);
     PaxosNode node = new PaxosNode(identified, world, Probe.NONE);
     node.memoryAlarm =
         MemoryAlarm.start(

@@ -127,7 +127,9 @@ final class NodeTest {
       cluster.startFounders();
       cluster.master();
       assertEquals(Status.INVALID_NODE, cluster.node(1).propose(7, bytes("x")).get().status());
-      assertEquals(Status.TOO_LARGE, cluster.node(1).propose(0, new byte[101]).get().status());
+      ProposeResult large = cluster.node(1).propose(0, new byte[101]).get();
+      assertEquals(Status.TOO_LARGE, large.status());
+      assertTrue(large.detail().contains("GroupOptions.maxProposalBytes"), large.detail());
       assertThrows(
           IllegalArgumentException.class,
           () ->

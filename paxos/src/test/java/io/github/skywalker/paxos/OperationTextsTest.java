@@ -10,6 +10,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.operations.MachineExceptions;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class OperationTextsTest {
   @TempDir Path directory;
 
-  /** Its checkpoints fail with an exception that has no message. */
-  private static final class Unwritable implements StateMachine, StreamCheckpoint {
+  /** Its checkpoints fail. */
+  private record Unwritable(IOException failure) implements StateMachine, StreamCheckpoint {
     @Override
     public Object execute(Execution execution) {
       return null;
@@ -44,7 +45,7 @@ final class OperationTextsTest {
     @Override
     public StreamWriter captureStream() {
       return out -> {
-        throw new EOFException();
+        throw failure;
       };
     }
 
@@ -80,15 +81,28 @@ final class OperationTextsTest {
 
   @Test
   void aFailedCheckpointNamesTheClassOfAnExceptionWithoutAMessage() throws IOException {
+    String text = failCheckpoint(new EOFException());
+    assertTrue(text.contains("it could not be written: java.io.EOFException"), text);
+  }
+
+  @Test
+  void theMessageOfAFailedCheckpointCanBeHidden() throws IOException {
+    String text = failCheckpoint(new EOFException("row 17"));
+    assertTrue(text.contains("row 17"), text);
+    String hidden = MachineExceptions.hide(text);
+    assertTrue(hidden.contains("java.io.EOFException") && !hidden.contains("row 17"), hidden);
+  }
+
+  private String failCheckpoint(IOException failure) throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(directory, 1)) {
       cluster.managedOptions =
-          managed -> managed.groupType("unwritable", group -> group.machine(new Unwritable()));
+          managed ->
+              managed.groupType("unwritable", group -> group.machine(new Unwritable(failure)));
       cluster.startFirst(1).catalog(0).createGroup("jobs", "unwritable", 1).join();
       Layout.Group jobs = cluster.awaitSettled(0, all -> true).group("jobs").orElseThrow();
       assertEquals(Status.OK, cluster.node(0).propose(jobs.id(), new byte[1]).join().status());
 
-      String text = run(cluster.node(0), "checkpoint", "jobs");
-      assertTrue(text.contains("it could not be written: java.io.EOFException"), text);
+      return run(cluster.node(0), "checkpoint", "jobs");
     }
   }
 }

@@ -220,15 +220,10 @@ final class SegmentFiles {
     if (usable - bytes < reserve) {
       deleteSmaller(bytes);
       throw new NoSpaceException(
-          "The log in "
-              + directory
-              + " needs "
-              + bytes
-              + " bytes for its next segment, but must leave a reserve of "
-              + reserve
-              + " bytes, and only "
-              + Math.max(0, usable)
-              + " bytes are free");
+          String.format(
+              "The log in %s needs %s bytes for its next segment, but must leave a reserve of %s"
+                  + " bytes, and only %s bytes are free",
+              directory, bytes, reserve, Math.max(0, usable)));
     }
     SegmentFile file = make(bytes);
     synchronized (this) {

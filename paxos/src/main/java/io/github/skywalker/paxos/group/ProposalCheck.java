@@ -461,15 +461,13 @@ public final class ProposalCheck {
     return refused(
         Status.INVALID_NODE,
         now.master(),
-        "node "
-            + labels.ofNode(node)
-            + " follows group "
-            + labels.ofGroup(options.id())
-            + " and is not a member; propose on one of the members "
-            + membership.members()
-            + " (membership version "
-            + membership.version()
-            + ")");
+        String.format(
+            "node %s follows group %s and is not a member; propose on one of the members %s"
+                + " (membership version %s)",
+            labels.ofNode(node),
+            labels.ofGroup(options.id()),
+            membership.members(),
+            membership.version()));
   }
 
   private ProposeResult tooManyUnexecuted(GroupView now) {
@@ -480,15 +478,15 @@ public final class ProposalCheck {
             + labels.ofNode(node)
             + " in group "
             + labels.ofGroup(options.id())
-            + " are not executed yet; at most "
-            + options.maxPendingProposals());
+            + " are not executed yet. Try again later, or raise GroupOptions.maxPendingProposals");
   }
 
   private ProposeResult tooLarge(int bytes) {
     return ProposeResult.of(
         Status.TOO_LARGE,
         String.format(
-            "a proposal in group %s has at most %s bytes; got %s",
+            "a proposal in group %s has at most %s bytes; got %s. Divide the value, or raise"
+                + " GroupOptions.maxProposalBytes",
             labels.ofGroup(options.id()), options.maxProposalBytes(), bytes));
   }
 
@@ -496,7 +494,8 @@ public final class ProposalCheck {
     return ProposeResult.of(
         Status.OVERLOADED,
         String.format(
-            "the machines of group %s have not applied %s bytes that were decided; at most %s",
+            "the machines of group %s have not applied %s bytes that were decided, and"
+                + " GroupOptions.maxUnappliedBytes allows %s. Try again later",
             labels.ofGroup(options.id()), unapplied, options.maxUnappliedBytes()));
   }
 }

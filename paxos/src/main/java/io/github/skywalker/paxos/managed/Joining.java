@@ -296,7 +296,7 @@ final class Joining {
     } else if (hasMetOlder) {
       return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
     } else if (!addresses.areSteady()) {
-      return "it waits a moment, in case an existing cluster contacts it";
+      return "it waits for an existing cluster before it founds a new one";
     }
     return unanswered;
   }
@@ -563,7 +563,7 @@ final class Joining {
     if (cluster.card() == null && !isStoring && clock.nanos() - reportedAt >= REPORT_NANOS) {
       reportedAt = clock.nanos();
       log.info(
-          "Node {} waits for a node of its cluster, or for empty nodes at all join addresses: {}.",
+          "Node {} has no cluster yet, and asks its join addresses for one. Their state: {}.",
           resources.options().self(),
           reason);
     }

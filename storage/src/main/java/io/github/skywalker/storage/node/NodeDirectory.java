@@ -282,13 +282,11 @@ public final class NodeDirectory implements Closeable {
     Set<String> ofInterruptedStart = Set.of(MADE_FOR, MADE_FOR + DurableFiles.TEMPORARY_SUFFIX);
     if (!ofInterruptedStart.containsAll(found)) {
       throw new DamagedException(
-          directory
-              + " holds "
-              + String.join(", ", found)
-              + ", but no "
-              + META
-              + " to identify its node. Nothing was changed. Restore the file, or name an empty"
-              + " directory and a node id that was never used.");
+          String.format(
+              "%s holds %s, but no %s to identify its node. Nothing was changed. If this is the"
+                  + " directory of a node, restore that file. Otherwise name an empty directory. A"
+                  + " node with static groups then needs an id that was never used.",
+              directory, String.join(", ", found), META));
     }
   }
 

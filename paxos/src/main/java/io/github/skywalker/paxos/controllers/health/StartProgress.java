@@ -62,16 +62,16 @@ public final class StartProgress {
         .max(Comparator.comparingInt(each -> each.getValue().size()))
         .map(
             commonest ->
-                openGroups.getAsInt()
-                    + " groups are open, and "
-                    + found.values().stream().mapToInt(Set::size).sum()
-                    + " are not ready. The commonest reason: "
-                    + commonest.getKey().reason())
+                String.format(
+                    "Open groups: %s. Groups that are not ready: %s. The commonest reason: %s",
+                    openGroups.getAsInt(),
+                    found.values().stream().mapToInt(Set::size).sum(),
+                    commonest.getKey().reason()))
         .filter(state -> !state.equals(lastState))
         .ifPresent(
             state -> {
               lastState = state;
-              log.info("This node has been starting for {} s: {}", seconds, state);
+              log.info("This node has been starting for {} s. {}", seconds, state);
             });
   }
 }

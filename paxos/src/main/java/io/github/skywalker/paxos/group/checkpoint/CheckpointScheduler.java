@@ -660,7 +660,7 @@ public final class CheckpointScheduler {
       }
     }
     Status status = closed ? Status.STOPPED : Status.INVALID_NODE;
-    fail(waiting, status, "it could not be written: " + ExceptionText.rawMessage(why), why);
+    fail(waiting, status, "it could not be written: " + ExceptionText.quote(why), why);
     over();
   }
 

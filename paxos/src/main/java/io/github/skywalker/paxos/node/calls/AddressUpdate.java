@@ -34,6 +34,8 @@ record AddressUpdate(Member self, Network network) {
     // A node without other members updates its own address, unless the new one is known to be
     // unreachable for other nodes.
     boolean isAlone = now.members().size() == 1;
-    return isAlone && AddressWarnings.of(self, now.members()).isEmpty() ? self : member;
+    return isAlone && AddressWarnings.of(self, now.members(), "NodeOptions.self").isEmpty()
+        ? self
+        : member;
   }
 }

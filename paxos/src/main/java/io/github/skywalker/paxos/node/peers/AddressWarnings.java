@@ -17,8 +17,9 @@ public final class AddressWarnings {
    *
    * @param self this node, with the address that the other nodes connect to
    * @param members the founding members of its groups
+   * @param option the option that sets the address
    */
-  public static Optional<String> of(Member self, Collection<Member> members) {
+  public static Optional<String> of(Member self, Collection<Member> members, String option) {
     InetAddress address;
     try {
       address = InetAddress.getByName(self.host());
@@ -27,18 +28,10 @@ public final class AddressWarnings {
     }
     if (address.isAnyLocalAddress()) {
       return Optional.of(
-          "Other nodes cannot connect to "
-              + self
-              + ": "
-              + self.host()
-              + " is a wildcard address. Name an address of this computer"
-              + " in "
-              + OptionNames.of("NodeOptions.self")
-              + ", and set "
-              + OptionNames.of("NodeOptions.listen")
-              + " to "
-              + self.host()
-              + ".");
+          String.format(
+              "Other nodes cannot connect to %s: %s is a wildcard address. Name an address of this"
+                  + " computer in %s, and set %s to %2$s.",
+              self, self.host(), OptionNames.of(option), OptionNames.of("NodeOptions.listen")));
     }
     Optional<Member> remote = members.stream().filter(member -> !isLocal(member, self)).findFirst();
     if (address.isLoopbackAddress() && remote.isPresent()) {

@@ -41,20 +41,14 @@ final class ExclusionReasons {
                   + " has used since.%s",
               by, node, directory, replace);
       case LOG_TOO_SHORT ->
-          "the log in "
-              + directory
-              + " ends before a batch that node "
-              + node
-              + " had reported to node "
-              + by
-              + " as synced. The directory was rolled back, or the disk has lost synced data."
-              + " After a restart, node "
-              + node
-              + " learns and serves reads again, but never votes. To replace it, start a new node"
-              + " with a new id and an empty data directory, and run \"skywalker replace-member "
-              + node
-              + " …\" or call control().changeEverywhere"
-              + WITHOUT_MAJORITY;
+          String.format(
+              "the log in %1$s ends before a batch that node %2$s had reported to node %3$s as"
+                  + " synced. The directory was rolled back, or the disk has lost synced data."
+                  + " After a restart, node %2$s learns and serves reads again, but never votes. To"
+                  + " replace it, start a new node with a new id and an empty data directory, and"
+                  + " run \"skywalker replace-member %2$s …\" or call"
+                  + " control().changeEverywhere%4$s",
+              directory, node, by, WITHOUT_MAJORITY);
       case SECOND_PROCESS ->
           "node "
               + by

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.util.Labels;
 import java.io.IOException;
@@ -57,7 +58,9 @@ final class CommandWait {
       return shortage;
     }
     Throwable thrown = failure.thrown();
-    return thrown instanceof IOException || thrown instanceof UncheckedIOException
+    return thrown instanceof IOException
+            || thrown instanceof UncheckedIOException
+            || thrown instanceof DamagedStateException
         ? ". If a file or the disk of this node is the cause, repair only this node. Otherwise,"
         : ";";
   }

@@ -40,8 +40,8 @@ final class StartProgressTest {
       lagging.add(1);
       passPeriod();
 
-      assertEquals(1, log.count("for 5 s: 10 groups are open, and 3 are not ready", "lags"));
-      assertEquals(1, log.count("for 15 s: 10 groups are open, and 2 are not ready"));
+      assertEquals(1, log.count("for 5 s. Open groups: 10. Groups that are not ready: 3.", "lags"));
+      assertEquals(1, log.count("for 15 s. Open groups: 10. Groups that are not ready: 2."));
       assertEquals(1, log.count("After 20 s, this node serves all its 10 groups."));
       assertEquals(3, log.count("INFO"));
     }

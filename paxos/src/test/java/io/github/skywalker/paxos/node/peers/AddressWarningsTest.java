@@ -13,7 +13,7 @@ final class AddressWarningsTest {
 
   private static Optional<String> warning(String... members) {
     return AddressWarnings.of(
-        Member.parse(members[0]), Stream.of(members).map(Member::parse).toList());
+        Member.parse(members[0]), Stream.of(members).map(Member::parse).toList(), "the option");
   }
 
   @Test
@@ -26,7 +26,10 @@ final class AddressWarningsTest {
   @Test
   void theAddressOfAllInterfacesIsReported() {
     assertTrue(warning("1=0.0.0.0:7001").orElseThrow().contains("NodeOptions.listen"));
-    assertTrue(warning("1=[::]:7001").orElseThrow().contains("NodeOptions.listen"));
+    assertTrue(
+        warning("1=[::]:7001")
+            .orElseThrow()
+            .endsWith("in the option, and set NodeOptions.listen to ::."));
   }
 
   @Test

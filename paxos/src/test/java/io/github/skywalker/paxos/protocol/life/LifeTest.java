@@ -185,6 +185,16 @@ final class LifeTest {
   }
 
   @Test
+  void theAdviceForADamagedStateBeginsWithTheFilesOfThisNode() {
+    start(Origin.TYPE);
+    expect(
+        thrown(CHOSEN, new DamagedStateException("wrong checksum")),
+        State.WAITING,
+        "KeepLog SetTimer AskReplicas");
+    assertTrue(life.view().reason().contains("repair only this node"), life.view().reason());
+  }
+
+  @Test
   void aManagedMasterWithProofOfDamageGetsNewMachinesAfterTheState() {
     start(Origin.TYPE);
     leads = true;

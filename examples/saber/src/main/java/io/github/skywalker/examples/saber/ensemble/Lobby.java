@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.paxos.Visits;
 import java.io.IOException;
+import java.net.BindException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,8 +58,7 @@ public final class Lobby implements AutoCloseable {
 
   /** With the {@code myid} of another server, this one tries to open the port of that server. */
   private static IOException withAdvice(IOException failure, Settings settings) {
-    if (settings.isStandalone()
-        || !String.valueOf(failure.getMessage()).startsWith("Cannot listen on")) {
+    if (settings.isStandalone() || !(failure instanceof BindException)) {
       return failure;
     }
     return new IOException(
