@@ -54,7 +54,7 @@ class ApplicationsTest {
       assertEquals(0, submitter.failures(), submitter::toString);
     }
 
-    assertEquals(List.of(master), cluster.awaitMasters(""));
+    cluster.moveMastersTo(master); // A master hands over if the load makes it slow.
     cluster.kill(master);
     submitters.forEach(Submitter::awaitFailure);
     submitters.forEach(submitter -> submitter.awaitProgress(10));

@@ -107,12 +107,7 @@ final class RunningCluster implements AutoCloseable {
           "hash slots and balanced masters",
           () -> {
             masters.clear();
-            List<MatchResult> groups =
-                MASTER
-                    .matcher(client.call("JOURNEY MASTER"))
-                    .results()
-                    .filter(group -> Integer.parseInt(group.group(1)) != Catalog.GROUP)
-                    .toList();
+            List<MatchResult> groups = groupsWithKeys(client);
             groups.stream()
                 .map(group -> group.group(2))
                 .filter(Objects::nonNull)
@@ -144,6 +139,35 @@ final class RunningCluster implements AutoCloseable {
                 && info.contains("cluster_size:" + owners);
           });
     }
+  }
+
+  /** Makes the server with this client port the master of all groups with keys. */
+  void moveMastersTo(int port) throws Exception {
+    int node = port - portOf(1) + 1;
+    String nodePort = Integer.toString(port - Addresses.CLIENT_PORT_OFFSET);
+    try (RawClient client =
+        new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+      Conditions.await(
+          "the masters at port " + port,
+          () -> {
+            List<MatchResult> elsewhere =
+                groupsWithKeys(client).stream()
+                    .filter(group -> !nodePort.equals(group.group(2)))
+                    .toList();
+            for (MatchResult group : elsewhere) {
+              client.call("JOURNEY MOVE-MASTER " + group.group(1) + " " + node);
+            }
+            return elsewhere.isEmpty();
+          });
+    }
+  }
+
+  private static List<MatchResult> groupsWithKeys(RawClient client) throws IOException {
+    return MASTER
+        .matcher(client.call("JOURNEY MASTER"))
+        .results()
+        .filter(group -> Integer.parseInt(group.group(1)) != Catalog.GROUP)
+        .toList();
   }
 
   private static boolean listens(int port) throws IOException {
