@@ -246,10 +246,12 @@ public final class CheckpointScheduler {
         at - countsFrom >= share * options.checkpointInstancesAfter(copied)
             || bytes >= share * options.checkpointBytesAfter(copied);
     // A restart would load the checkpoint, whose code may be the cause of the dispute. Rule H8.
-    if (spaceNeeded
-        || !asked.isEmpty()
-        || (due && !life.get().isInDispute() && hasBudget())
-        || (lacksNamedState() && !pauses() && hasRoom())) {
+    boolean isWanted =
+        spaceNeeded
+            || !asked.isEmpty()
+            || (due && !life.get().isInDispute() && hasBudget())
+            || (lacksNamedState() && !pauses() && hasRoom());
+    if (isWanted && !replica.hasVoteForSkip()) {
       Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
 
       if (point != null) {

@@ -1,11 +1,13 @@
 package io.github.skywalker.paxos.protocol.core;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +133,14 @@ final class Instances {
       return instance > top ? null : votes.get(instance);
     }
     return instance > floor() ? new Slot(null, tail.get((int) (instance - floor() - 1))) : null;
+  }
+
+  /** Whether a vote is for the skip of a command up to {@code chosenUpTo}. Rule K5. */
+  boolean hasVoteForSkip() {
+    return heldFrom(chosenUpTo + 1).stream()
+        .flatMap(instance -> Objects.requireNonNull(votes.get(instance)).value.entries().stream())
+        .map(Skip::of)
+        .anyMatch(skip -> skip != null && skip.spans(chosenUpTo));
   }
 
   boolean isChosen(long instance) {

@@ -839,6 +839,11 @@ public final class Replica {
     return damage != null ? Long.MAX_VALUE : Math.max(instances.top(), lostUpTo);
   }
 
+  /** Whether a skip may still make the state at {@link #chosenUpTo} invalid. Rule K5. */
+  public boolean hasVoteForSkip() {
+    return instances.hasVoteForSkip();
+  }
+
   /** Why this node only learns for good; null if it votes, or will vote again. */
   public @Nullable String damage() {
     return damage;

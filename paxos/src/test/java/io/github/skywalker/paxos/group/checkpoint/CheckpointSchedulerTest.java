@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
@@ -15,6 +16,8 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Callers;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.UnappliedBudget;
@@ -62,6 +65,7 @@ final class CheckpointSchedulerTest {
   /** The tasks of the apply loop. They run only when the test calls {@link #apply}. */
   private final ArrayDeque<Runnable> applyLoop = new ArrayDeque<>();
 
+  private Replica replica;
   private CheckpointScheduler scheduler;
   private GroupCheckpoints kept;
 
@@ -75,7 +79,7 @@ final class CheckpointSchedulerTest {
     Disk disk = new FileDisk();
     RunLoop loop = new DirectLoop();
     GroupOptions options = group.membership(ALONE).machine(new Unclosable()).build();
-    Replica replica =
+    replica =
         new Replica(
             Plain.options(1, 1, true, 10, 1000, 100, 100, 100, () -> 1000, 1),
             Ballot.ZERO,
@@ -163,6 +167,21 @@ final class CheckpointSchedulerTest {
       assertEquals(1, taken.join());
       assertEquals(1, lines.count("ERROR", "Group 7", "machine 1001"), () -> "" + lines.texts());
     }
+  }
+
+  @Test
+  void noCheckpointIsTakenWhileTheReplicaHasVotedToSkipAnExecutedCommand() {
+    Entry skip = new Entry(1, 1, 1, Entry.SKIP, 0, new Skip(1, 1, 2).encode(), 0, Skip.BYTES);
+    replica.replayVote(2, Ballot.ZERO, Value.batch(List.of(skip)));
+
+    var taken = scheduler.take();
+    apply();
+    assertFalse(taken.isDone());
+
+    replica.replayVote(2, Ballot.ZERO, Value.NOOP);
+    scheduler.consider();
+    apply();
+    assertEquals(1, taken.getNow(0L));
   }
 
   /** Starts a group whose checkpoint has 1 GiB, by its manifest. */
