@@ -47,9 +47,6 @@ public final class LinkWatch {
   private final long leaseNanos;
   private final SteadyRoundTrips roundTrips;
 
-  /** The peers that were ever heard from. */
-  private final Set<Integer> heard = new TreeSet<>();
-
   /** Since when each peer that runs has not been reached. */
   private final Map<Integer, Long> missedSince = new TreeMap<>();
 
@@ -98,10 +95,9 @@ public final class LinkWatch {
     Set<Integer> reached = heartbeats.reached(now);
     Set<Integer> running = new TreeSet<>(reports.keySet());
     reports.values().forEach(report -> running.addAll(report.reached()));
-    heard.addAll(reports.keySet());
     // Nodes without a common group, and followers among themselves, need no connection.
     Set<Integer> wanted = new TreeSet<>(running);
-    wanted.removeIf(node -> !heard.contains(node) && network.failure(node).isEmpty());
+    wanted.removeIf(node -> !heartbeats.hasMet(node) && network.failure(node).isEmpty());
     noteCuts(wanted, reached, now);
     boolean isSlow = noteSlowness(reports, now);
     // Rule N3: the groups in which this node has caught up may have no other good master.

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +162,7 @@ public final class Heartbeats {
   private final WallClocks clocks;
   private final RoundTrips roundTrips = new RoundTrips();
   private final Map<Integer, Peer> peers = new TreeMap<>();
+  private final Set<Integer> everConnected = new TreeSet<>();
 
   private final GroupReports groups = new GroupReports();
   private Transfers transfers = Transfers.NONE;
@@ -294,7 +296,13 @@ public final class Heartbeats {
     Peer peer = new Peer();
     peer.refreshAt = nextRefresh(now);
     peers.put(node, peer);
+    everConnected.add(node);
     grants.setConnected(node, true, now);
+  }
+
+  /** Whether a peer has been connected since the start of this node, however briefly. */
+  public boolean hasMet(int node) {
+    return everConnected.contains(node);
   }
 
   /**
