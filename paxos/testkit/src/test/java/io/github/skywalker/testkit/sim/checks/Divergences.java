@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Dispute;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,6 +46,9 @@ public final class Divergences {
     /** The instance at which the state became wrong; 0 if it is right. */
     private long wrongSince;
 
+    /** How often the replica has executed the diverging command with the bug. */
+    private int divergences;
+
     private Mark(Host host, int group) {
       this.host = host;
       this.group = group;
@@ -55,6 +60,7 @@ public final class Divergences {
 
     public void diverge(long instance) {
       wrongSince = instance;
+      divergences++;
       divergedAt.put(group, instance);
       script.fabric.trace().event(host.id(), "[%d] diverges at instance %d", group, instance);
       script.fabric.figures().count(Feature.DIVERGING_RELEASES.figure());
@@ -133,6 +139,19 @@ public final class Divergences {
         .filter(host -> host.process().applying(group) > divergedAt.getOrDefault(group, 0L))
         .filter(host -> mark(host, group).isWrong() == isWrong)
         .toList();
+  }
+
+  /**
+   * Returns a test whether the right state of a host can still be named. A replica whose machine
+   * has thrown gets new machines, which may execute the diverging command with the bug.
+   */
+  public BooleanSupplier staysRight(Host host, int group) {
+    GroupReport.State state = Script.node(host).report(group).state();
+    boolean hasStopped =
+        state == GroupReport.State.WAITING || state == GroupReport.State.REBUILDING;
+    Mark mark = mark(host, group);
+    int before = mark.divergences;
+    return () -> !hasStopped || mark.divergences == before;
   }
 
   /** Whether a dispute compares states after the diverging command. */

@@ -170,6 +170,7 @@ public final class DisputeOperator {
         && script.swarm.has(Feature.WRONG_DECISIONS)
         && mistaken.add(group)) {
       int rightNode = right.get().nodeId();
+      BooleanSupplier staysRight = divergences.staysRight(right.get(), group);
       long pause = decisions.nextBoolean() ? 0 : decisions.nextLong(script.swarm.leaseNanos / 4);
       name(
           host,
@@ -180,10 +181,15 @@ public final class DisputeOperator {
                 .fabric
                 .figures()
                 .add(Feature.WRONG_DECISIONS.figure(), status == Status.OK ? 1 : 0);
-            process.after(pause, () -> nameRight(host, group, rightNode, true));
+            process.after(pause, () -> nameRight(host, group, rightNode, staysRight));
           });
     } else {
-      nameRight(host, group, right.get().nodeId(), isShown && !mistaken.contains(group));
+      boolean isFinal = isShown && !mistaken.contains(group);
+      nameRight(
+          host,
+          group,
+          right.get().nodeId(),
+          isFinal ? divergences.staysRight(right.get(), group) : () -> false);
     }
   }
 
@@ -192,14 +198,14 @@ public final class DisputeOperator {
    *
    * @param isFinal whether no replica may answer from a wrong state after a success
    */
-  private void nameRight(Host host, int group, int node, boolean isFinal) {
+  private void nameRight(Host host, int group, int node, BooleanSupplier isFinal) {
     name(
         host,
         group,
         node,
         status -> {
           calls.remove(group);
-          if (status == Status.OK && isFinal) {
+          if (status == Status.OK && isFinal.getAsBoolean()) {
             divergences.correct(group);
           }
         });
