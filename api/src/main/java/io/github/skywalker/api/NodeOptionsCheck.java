@@ -74,14 +74,13 @@ final class NodeOptionsCheck {
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES
             && options.maxPendingBytes() >= LEAST_MANAGED_PENDING_BYTES,
-        "A managed node needs a NodeOptions.maxFrameBytes of at least "
-            + LEAST_FRAME_BYTES
-            + ", and a maxPendingBytes of at least "
-            + LEAST_MANAGED_PENDING_BYTES
-            + "; got "
-            + options.maxFrameBytes()
-            + " and "
-            + options.maxPendingBytes());
+        String.format(
+            "A managed node needs a NodeOptions.maxFrameBytes of at least %s, and a maxPendingBytes"
+                + " of at least %s; got %s and %s",
+            LEAST_FRAME_BYTES,
+            LEAST_MANAGED_PENDING_BYTES,
+            options.maxFrameBytes(),
+            options.maxPendingBytes()));
     Address address = managed.address().orElse(null);
     Checks.that(
         self != null || address != null || managed.ephemeral(),
@@ -122,13 +121,10 @@ final class NodeOptionsCheck {
                 Checks.that(
                     listed.equals(node),
                     () ->
-                        "NodeOptions.self is "
-                            + node
-                            + ", but the founding membership of group "
-                            + group.id()
-                            + " lists "
-                            + listed
-                            + "; they must be equal"));
+                        String.format(
+                            "NodeOptions.self is %s, but the founding membership of group %s lists"
+                                + " %s; they must be equal",
+                            node, group.id(), listed)));
     Checks.that(
         options.maxFrameBytes() >= LEAST_FRAME_BYTES,
         () ->

@@ -221,14 +221,12 @@ public final class LogTool {
     files(log, recovery);
     for (int each : index.groups()) {
       out.println(
-          "group "
-              + each
-              + ": "
-              + (index.state(each) == null ? "no state" : "state")
-              + ", last instance "
-              + index.last(each)
-              + ", cleaned up to "
-              + index.cleanedUpTo(each));
+          String.format(
+              "group %s: %s, last instance %s, cleaned up to %s",
+              each,
+              index.state(each) == null ? "no state" : "state",
+              index.last(each),
+              index.cleanedUpTo(each)));
     }
     Map<Integer, String> damage = recovery.damage();
     boolean ofEveryGroup = recovery.damageOfEveryGroup() != null;

@@ -286,13 +286,10 @@ final class SegmentFiles {
       file.fill(from);
     } else if (!frees || usable < end - from) {
       throw new NoSpaceException(
-          "The log in "
-              + directory
-              + " needs "
-              + (file.capacity() - from)
-              + " bytes for the rest of its segment, and only "
-              + usable
-              + " bytes are free");
+          String.format(
+              "The log in %s needs %s bytes for the rest of its segment, and only %s bytes are"
+                  + " free",
+              directory, file.capacity() - from, usable));
     } else if (usable < upTo - from) {
       file.omitZeros(end);
     }
@@ -375,13 +372,10 @@ final class SegmentFiles {
     long usable = isNearLimit ? usableBytes() : Long.MAX_VALUE;
     if (usable < kept + bytes) {
       throw new NoSpaceException(
-          "The log in "
-              + directory
-              + " must leave "
-              + (kept + bytes)
-              + " bytes for the files of the state machines, and only "
-              + Math.max(0, usable)
-              + " bytes are free");
+          String.format(
+              "The log in %s must leave %s bytes for the files of the state machines, and only %s"
+                  + " bytes are free",
+              directory, kept + bytes, Math.max(0, usable)));
     }
     machineBytes.updateAndGet(before -> before == 0 ? 0 : before + bytes);
   }

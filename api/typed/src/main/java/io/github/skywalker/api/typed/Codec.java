@@ -1,8 +1,11 @@
 package io.github.skywalker.api.typed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * Converts values to bytes and back. Both directions must be deterministic. Commands stay in the
@@ -30,6 +33,16 @@ public interface Codec<T> {
 
   /** Returns the codec of text in UTF-8. It does not decode malformed bytes. */
   static Codec<String> text() {
-    return new TextCodec();
+    return new Codec<>() {
+      @Override
+      public byte[] encode(String text) {
+        return text.getBytes(UTF_8);
+      }
+
+      @Override
+      public String decode(byte[] bytes) throws IOException {
+        return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      }
+    };
   }
 }

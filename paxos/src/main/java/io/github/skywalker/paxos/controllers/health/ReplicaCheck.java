@@ -316,14 +316,12 @@ public final class ReplicaCheck {
               "node %s is needed, because %s",
               labels.ofNode(self), remainder.explain(reason, labels));
     }
-    return "without node "
-        + labels.ofNode(self)
-        + ", only "
-        + left.size()
-        + " of "
-        + all
-        + " members would vote"
-        + (missing.isEmpty() ? "" : ": " + String.join("; ", missing));
+    return String.format(
+        "without node %s, only %s of %s members would vote%s",
+        labels.ofNode(self),
+        left.size(),
+        all,
+        missing.isEmpty() ? "" : ": " + String.join("; ", missing));
   }
 
   private Copy afterStop(ReadOnlyGroup group, int node, boolean votes) {

@@ -124,15 +124,14 @@ public final class TimeCheck {
     }
     return Optional.of(
         Health.Problem.ofNode(
-            "the clock has jumped "
-                + (millis > 0 ? "ahead" : "back")
-                + " by "
-                + describe(Math.abs(millis))
-                + ". The time of groups continues by the monotonic clock, and follows the jump"
-                + " after "
-                + describe(TimeUnit.NANOSECONDS.toMillis(SteadyClock.HOLD_NANOS))
-                + ". If the clock is wrong, set it. If it is right, "
-                + RESET));
+            String.format(
+                "the clock has jumped %s by %s. The time of groups continues by the monotonic"
+                    + " clock, and follows the jump after %s. If the clock is wrong, set it. If it"
+                    + " is right, %s",
+                millis > 0 ? "ahead" : "back",
+                describe(Math.abs(millis)),
+                describe(TimeUnit.NANOSECONDS.toMillis(SteadyClock.HOLD_NANOS)),
+                RESET)));
   }
 
   private long leadOf(int id) {

@@ -22,13 +22,11 @@ final class ExclusionReasons {
    */
   static String reason(RefusalKind kind, String node, Path directory, String by) {
     String replace =
-        " The directory lacks votes of node "
-            + node
-            + ", so it must not be used again. Start a new node with a new id and an empty data"
-            + " directory, and replace this node by it with \"skywalker replace-member "
-            + node
-            + " …\" or control().changeEverywhere"
-            + WITHOUT_MAJORITY;
+        String.format(
+            " The directory lacks votes of node %s, so it must not be used again. Start a new node"
+                + " with a new id and an empty data directory, and replace this node by it with"
+                + " \"skywalker replace-member %s …\" or control().changeEverywhere%s",
+            node, node, WITHOUT_MAJORITY);
     return switch (kind) {
       case OTHER_DIRECTORY ->
           String.format(
@@ -50,13 +48,11 @@ final class ExclusionReasons {
                   + " control().changeEverywhere%4$s",
               directory, node, by, WITHOUT_MAJORITY);
       case SECOND_PROCESS ->
-          "node "
-              + by
-              + " is connected to another running process of node "
-              + node
-              + ", which continues. Do not start two processes with the same node id. If "
-              + directory
-              + " is a copy of its data directory, delete the copy";
+          String.format(
+              "node %s is connected to another running process of node %s, which continues. Do not"
+                  + " start two processes with the same node id. If %s is a copy of its data"
+                  + " directory, delete the copy",
+              by, node, directory);
       case OTHER_REASON, EARLIER_START_WANTED, NEWER_FORMAT_WANTED, UNRECOGNIZED ->
           throw new IllegalArgumentException(kind + " excludes no node");
     };
