@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.protocol.life;
 
-import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.util.Labels;
 import java.io.IOException;
@@ -52,15 +51,13 @@ final class CommandWait {
   }
 
   /** Begins the advice. A command can imitate any exception, so a local cause is never certain. */
-  private static String localAdvice(MachineFailure failure) {
+  private String localAdvice(MachineFailure failure) {
     String shortage = shortageAdvice(failure);
     if (!shortage.isEmpty()) {
       return shortage;
     }
     Throwable thrown = failure.thrown();
-    return thrown instanceof IOException
-            || thrown instanceof UncheckedIOException
-            || thrown instanceof DamagedStateException
+    return provesDamage || thrown instanceof IOException || thrown instanceof UncheckedIOException
         ? ". If a file or the disk of this node is the cause, repair only this node. Otherwise,"
         : ";";
   }
