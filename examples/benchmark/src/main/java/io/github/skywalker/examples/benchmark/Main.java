@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
       GroupsCommand.class,
       LocksCommand.class,
       ManagedCommand.class,
+      QueriesCommand.class,
       ShardsCommand.class,
       SitesCommand.class,
       StoreCommand.class,

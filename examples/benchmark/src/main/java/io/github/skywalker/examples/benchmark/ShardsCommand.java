@@ -87,7 +87,7 @@ final class ShardsCommand implements Callable<Integer> {
     for (State state : State.values()) {
       Path directory = Files.createTempDirectory(data.toAbsolutePath(), "shards-");
       try (Closer nodes = Closer.create();
-          Client client = Client.connect(startNodes(directory, nodes))) {
+          Client client = Client.connect(startNodes(directory, javaOptions, nodes))) {
         measure(state, new ShardComparison(client, state, count, tenants, window));
       } finally {
         Run.delete(directory);
@@ -97,7 +97,8 @@ final class ShardsCommand implements Callable<Integer> {
   }
 
   /** Starts a cluster, and returns its addresses. */
-  private String[] startNodes(Path directory, Closer closer) throws IOException {
+  static String[] startNodes(Path directory, List<String> javaOptions, Closer closer)
+      throws IOException {
     List<String> addresses = FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
     List<ChildProcess> nodes = new ArrayList<>();
     for (String address : addresses) {

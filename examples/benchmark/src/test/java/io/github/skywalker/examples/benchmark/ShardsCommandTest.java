@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Performs a short run in four processes. */
+/** Performs short runs of {@code shards} and {@code queries} in four processes. */
 @EnabledOnOs(OS.LINUX)
 @Tag("extended")
 @Tag("real-time")
@@ -43,6 +43,23 @@ final class ShardsCommandTest {
     String figures = " +shards [1-9].*, groups [1-9].*, ratio [0-9].*";
     assertTrue(
         Pattern.compile("(?s)memory" + figures + "rocksdb" + figures).matcher(text).find(), text);
+  }
+
+  @Test
+  void queriesToAGroupAndToShardsAreComparedWithWrites() {
+    String text =
+        execute(
+            0,
+            "queries",
+            "--data=" + data,
+            "--shards=2",
+            "--warmup=0s",
+            "--duration=200ms",
+            "--rounds=2",
+            "--java-options=-Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+
+    String figures = " +queries [1-9].*, writes [1-9].*, ratio [0-9].*";
+    assertTrue(Pattern.matches("(?s)1 group" + figures + "2 shards" + figures, text), text);
   }
 
   @Test

@@ -29,7 +29,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The process of a node in a {@link ShardComparison}. */
+/** The process of a node in a {@link ShardComparison} or a {@link QueryComparison}. */
 public final class ShardNode {
   private ShardNode() {}
 
@@ -47,7 +47,9 @@ public final class ShardNode {
               .address(arguments[1])
               .join(all)
               .foundingDelay(Duration.ZERO)
-              .maxClients(1);
+              .maxClients(1)
+              .groupType(QueryComparison.TYPE, group -> group.machine(new QueryComparison.Echo()))
+              .clientsMayCreate(QueryComparison.TYPE, Catalog.MAX_GROUPS);
       for (ShardComparison.State state : ShardComparison.State.values()) {
         managed
             .groupType(state.name(), typeOf(state, engine, directory))
