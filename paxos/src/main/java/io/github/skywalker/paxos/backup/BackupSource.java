@@ -27,7 +27,9 @@ public interface BackupSource {
 
   /**
    * Reads a piece of a checkpoint; see {@link
-   * io.github.skywalker.api.ClusterControl#readCheckpoint}.
+   * io.github.skywalker.api.ClusterControl#readCheckpoint}. Also pass the reads of {@link
+   * io.github.skywalker.api.ClusterControl#LOG_FILE} on to the node, or implement {@link
+   * #holdMessages}.
    *
    * @return the piece; shorter than requested at the end of the file, and empty after it
    */
@@ -60,8 +62,10 @@ public interface BackupSource {
   /**
    * Pauses the messages between managed groups; see {@link
    * io.github.skywalker.api.Catalog#holdMessages}. It is called only if {@link #read} refuses
-   * {@link io.github.skywalker.api.ClusterControl#LOG_FILE}, as nodes do below format 5. Default:
-   * does nothing, so such a backup fails if messages keep flowing.
+   * {@link io.github.skywalker.api.ClusterControl#LOG_FILE}, as nodes do below format 5. The backup
+   * then takes new checkpoints during the pause, and fails after five attempts. If its process
+   * dies, the pause ends after 30 s plus three times its longest checkpoint. Default: does nothing,
+   * so such a backup fails if messages keep flowing.
    */
   default void holdMessages(long holder, Duration time) throws IOException {}
 }
