@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -70,6 +71,22 @@ public interface ClusterControl {
    */
   default boolean isWitness(int nodeId) {
     return false;
+  }
+
+  /**
+   * Returns the {@link NodeOptions#attributes} of this node or another one, ordered by name. The
+   * call sends no message: nodes exchange their attributes when they connect. For a node that is
+   * down, the result is that of its last connection.
+   *
+   * <pre>{@code
+   * replica.master().map(master -> node.control().attributes(master.member().nodeId()).get("service"));
+   * }</pre>
+   *
+   * @return an unmodifiable map. It is empty if the node has no attributes, or has not been
+   *     connected since this node started.
+   */
+  default Map<String, String> attributes(int nodeId) {
+    return Map.of();
   }
 
   /**

@@ -2,7 +2,6 @@ package io.github.skywalker.api;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -43,26 +42,21 @@ public interface Node extends GroupAccess, AutoCloseable {
   }
 
   /**
-   * Returns the {@link NodeOptions#attributes} of this node or another one, ordered by name. The
-   * call sends no message: nodes exchange their attributes when they connect. For a node that is
-   * down, the result is that of its last connection.
-   *
-   * <pre>{@code
-   * node.master(group).map(master -> node.attributes(master.member().nodeId()).get("service"));
-   * }</pre>
-   *
-   * @return an unmodifiable map. It is empty if the node has no attributes, or has not been
-   *     connected since this node started.
-   */
-  default Map<String, String> attributes(int nodeId) {
-    return Map.of();
-  }
-
-  /**
    * The ids of the groups that have an open replica on this node. {@link Catalog#layout} has all
    * managed groups.
    */
   SortedSet<Integer> groups();
+
+  /**
+   * Returns the replica of a group on this node, for reads of its machines, and for its master, its
+   * members and its state. The call sends no message.
+   *
+   * @param group the id of the group
+   * @return empty if the group is not open on this node
+   */
+  default Optional<LocalReplica> replica(int group) {
+    return groups().contains(group) ? Optional.of(LocalReplica.of(this, group)) : Optional.empty();
+  }
 
   /**
    * Returns the handle of a managed group, which need not exist yet, or have a replica on this

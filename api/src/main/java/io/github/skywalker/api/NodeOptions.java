@@ -248,8 +248,8 @@ public final class NodeOptions {
   /**
    * Short texts about this node, such as the address of your service, ordered by name. Other nodes,
    * all clients and the admin page can read them, so they must contain no secrets. See {@link
-   * Node#attributes} and {@link GroupHandle#master}. They are not stored, and each start can have
-   * others.
+   * ClusterControl#attributes} and {@link GroupHandle#master}. They are not stored, and each start
+   * can have others.
    *
    * <p>Default: none.
    */

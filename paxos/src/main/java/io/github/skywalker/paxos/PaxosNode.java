@@ -10,6 +10,7 @@ import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
@@ -63,7 +64,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -344,8 +344,8 @@ public final class PaxosNode implements Node {
   }
 
   @Override
-  public Map<String, String> attributes(int nodeId) {
-    return peers.admission.attributesOf(nodeId);
+  public Optional<LocalReplica> replica(int group) {
+    return groups.get(group) == null ? Optional.empty() : Optional.of(LocalReplica.of(this, group));
   }
 
   @Override

@@ -51,7 +51,7 @@ final class NodeAttributesTest {
 
   private static void awaitSeen(List<Node> nodes, int id, Map<String, String> attributes) {
     for (Node node : nodes) {
-      var unused = Wait.seconds(30).until(() -> node.attributes(id), attributes::equals);
+      var unused = Wait.seconds(30).until(() -> node.control().attributes(id), attributes::equals);
     }
   }
 
@@ -64,7 +64,7 @@ final class NodeAttributesTest {
       }
       List<Node> all = IntStream.rangeClosed(1, 4).mapToObj(cluster::node).toList();
       IntStream.rangeClosed(1, 4).forEach(id -> awaitSeen(all, id, service("db" + id)));
-      assertEquals(Map.of(), cluster.node(1).attributes(9));
+      assertEquals(Map.of(), cluster.node(1).control().attributes(9));
 
       int master = cluster.master();
       cluster.stop(master);
@@ -73,9 +73,13 @@ final class NodeAttributesTest {
       var unused =
           Wait.seconds(30)
               .until(
-                  () -> follower.master(0).map(its -> follower.attributes(its.member().nodeId())),
+                  () ->
+                      follower
+                          .master(0)
+                          .map(its -> follower.control().attributes(its.member().nodeId())),
                   seen -> seen.stream().anyMatch(service("db" + successor)::equals));
-      assertEquals(service("db" + master), follower.attributes(master), "the last known ones");
+      assertEquals(
+          service("db" + master), follower.control().attributes(master), "the last known ones");
 
       List<Node> others = all.stream().filter(node -> node.self().nodeId() != master).toList();
       Map<String, String> largest = new HashMap<>();
@@ -123,7 +127,7 @@ final class NodeAttributesTest {
   }
 
   private static NodeInfo infoOf(Node node) {
-    NodeInfo info = new NodeInfo(node.self(), node.attributes(node.self().nodeId()));
+    NodeInfo info = new NodeInfo(node.self(), node.control().attributes(node.self().nodeId()));
     assertTrue(info.attributes().containsKey("service"));
     return info;
   }

@@ -1,12 +1,14 @@
 package io.github.skywalker.paxos.virtual;
 
 import com.google.common.reflect.TypeToken;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.runtime.CallClock;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -58,6 +60,9 @@ record AwaitableCalls(Object target, Timeline timeline) implements InvocationHan
     Object result = call(proxy, method, arguments);
     if (result instanceof CompletableFuture<?> future) {
       return AwaitableFuture.of(future, timeline);
+    }
+    if (result instanceof Optional<?> found && found.orElse(null) instanceof LocalReplica replica) {
+      return Optional.of(LocalReplica.of((Node) proxy, replica.group()));
     }
     return result != null && isOfApi(method.getReturnType()) && !isAwaitable(result)
         ? new AwaitableCalls(result, timeline).proxy()

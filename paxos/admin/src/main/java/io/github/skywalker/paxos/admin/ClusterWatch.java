@@ -205,7 +205,7 @@ final class ClusterWatch {
     json.put("id", id);
     json.put("witness", node.control().isWitness(id) || (layout != null && layout.isWitness(id)));
     json.put("address", address(answer.node));
-    json.put("attributes", node.attributes(id));
+    json.put("attributes", node.control().attributes(id));
     if (layout != null) {
       json.putAll(Absences.json(layout, id, now));
     }

@@ -104,7 +104,7 @@ public final class ClusterView {
     return peers.isConnected(node);
   }
 
-  /** See {@link io.github.skywalker.api.Node#attributes}. */
+  /** See {@link io.github.skywalker.api.ClusterControl#attributes}. */
   public Map<String, String> attributesOf(int node) {
     return attributes.apply(node);
   }

@@ -26,6 +26,7 @@ import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ReportCodec;
 import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
 import io.github.skywalker.paxos.node.NodePeers;
+import io.github.skywalker.paxos.node.peers.PeerAdmission;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
@@ -42,6 +43,7 @@ import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -79,6 +81,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final ReplicaCheck replicas;
   private final Supplier<SortedSet<Member>> known;
   private final Grants grants;
+  private final PeerAdmission admission;
   private final Clock nodeClock;
   private final Duration lease;
   private final MasterBalancer balancer;
@@ -110,6 +113,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.replicas = replicas;
     this.known = known;
     this.grants = peers.grants;
+    this.admission = peers.admission;
     this.nodeClock = resources.clock();
     this.lease = resources.options().lease();
     this.balancer = balancer;
@@ -135,6 +139,11 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public CompletableFuture<String> backupStamp() {
     return local.backupStamp();
+  }
+
+  @Override
+  public Map<String, String> attributes(int nodeId) {
+    return admission.attributesOf(nodeId);
   }
 
   @Override

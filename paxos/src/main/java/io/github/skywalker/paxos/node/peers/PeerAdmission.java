@@ -394,7 +394,7 @@ public final class PeerAdmission implements Admission {
     return process == null || !liveness.isConnected(node) ? null : process.start;
   }
 
-  /** See {@link io.github.skywalker.api.Node#attributes}. Rule S6. Thread: any. */
+  /** See {@link io.github.skywalker.api.ClusterControl#attributes}. Rule S6. Thread: any. */
   public Map<String, String> attributesOf(int node) {
     if (node == resources.nodeId()) {
       return resources.options().attributes();
