@@ -118,10 +118,11 @@ final class ClientConnectionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1024, 1", "1, 1048576"})
-  void requestsWithoutAnswersStopTheReadingOnlyBrieflyUpToALargerBound(int count, int bytes) {
-    for (int round = 1; round <= 8; round++) {
-      for (int frame = 0; frame < 8; frame++) {
+  @CsvSource({"1024, 1, 32", "1, 1048576, 8"})
+  void requestsWithoutAnswersStopTheReadingOnlyBrieflyUpToALargerBound(
+      int count, int bytes, int frames) {
+    for (int round = 1; round <= 64 / frames; round++) {
+      for (int frame = 0; frame < frames; frame++) {
         assertTrue(channel.config().isAutoRead());
         receive(count, bytes);
       }
@@ -165,7 +166,7 @@ final class ClientConnectionTest {
 
   @Test
   void eachProposalOfARunCountsTowardsTheBounds() {
-    for (int frame = 0; frame < 8; frame++) {
+    for (int frame = 0; frame < 32; frame++) {
       receive(1, run(1_024));
     }
     assertFalse(channel.config().isAutoRead());

@@ -28,6 +28,9 @@ public final class VirtualDialer implements ClientTransport {
   /** Delays the replies while there is a limit. */
   private RunLoop slowLink;
 
+  /** The port of the node at the site of the client; 0 if the client has its own site. */
+  private int nearPort;
+
   /** The size of all replies so far. */
   public long receivedBytes;
 
@@ -42,6 +45,11 @@ public final class VirtualDialer implements ClientTransport {
   public void limit(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
     this.slowLink = ports.timeline().loop("slow link");
+  }
+
+  /** Moves the client to the site of a node. See {@link VirtualPorts#separate}. */
+  public void moveTo(Address node) {
+    nearPort = node.port();
   }
 
   @Override
@@ -61,7 +69,7 @@ public final class VirtualDialer implements ClientTransport {
     private final VirtualNetwork node;
     private final Listener listener;
     private final int ownPort = ports.next();
-    private final Wire back = new Wire(ports.timeline(), loop);
+    private final Wire back = new Wire(ports.timeline(), loop, this::distanceNanos);
     private final Runnable nodeCloses = this::endByNode;
     private Wire forth;
     private boolean isClosed;
@@ -74,13 +82,17 @@ public final class VirtualDialer implements ClientTransport {
       this.listener = listener;
     }
 
+    private long distanceNanos() {
+      return node != null && node.options.self().port() == nearPort ? 0 : ports.distanceNanos();
+    }
+
     void open() {
       if (node == null) {
         end(VirtualPorts.REFUSED);
         return;
       }
       node.atClose.add(nodeCloses);
-      forth = node.wire();
+      forth = node.wire(this::distanceNanos);
       forth.carry(this::greeted);
     }
 

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The network of one node in virtual time. It loses messages only when a connection ends. */
 final class VirtualNetwork implements Network {
@@ -69,9 +70,14 @@ final class VirtualNetwork implements Network {
     }
   }
 
-  /** Returns a new wire that ends at this node. */
+  /** Returns a new wire from another node to this one. */
   Wire wire() {
-    return new Wire(ports.timeline(), this::execute);
+    return wire(ports::distanceNanos);
+  }
+
+  /** Returns a new wire that ends at this node. */
+  Wire wire(LongSupplier distanceNanos) {
+    return new Wire(ports.timeline(), this::execute, distanceNanos);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.virtual.Timeline;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class VirtualPorts {
   private final Set<Integer> bound = new HashSet<>();
   private final Map<Integer, VirtualNetwork> serving = new HashMap<>();
   private int lastPort = 10_000;
+  private long distanceNanos;
 
   public VirtualPorts(Timeline timeline) {
     this.timeline = timeline;
@@ -60,6 +62,16 @@ public final class VirtualPorts {
   /** Closes a port and all connections of its node at once, as the end of a process does. */
   public void cut(int port) {
     serving.get(port).close();
+  }
+
+  /** Gives each node its own site from now on, with a round trip between any two sites. */
+  public void separate(Duration roundTrip) {
+    distanceNanos = roundTrip.toNanos() / 2;
+  }
+
+  /** Returns the delay in one direction between two sites. */
+  long distanceNanos() {
+    return distanceNanos;
   }
 
   void free(int port) {

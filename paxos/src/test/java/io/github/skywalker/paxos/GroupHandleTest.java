@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same code uses a group by its name on a node with a replica, on another, and in a client. */
 @Tag("extended")
@@ -156,6 +159,32 @@ final class GroupHandleTest {
       assertTrue(usual.isDone());
       assertFalse(patient.isDone());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aBurstRightAfterTheCreationHasTheLimitsOfTheGroup(int place) throws IOException {
+    ManagedCluster options = new ManagedCluster(directory, 3);
+    options.groupOptions =
+        group -> group.maxPendingProposals(10).maxProposalBytes(100).maxPendingBytes(500);
+    try (ManagedCluster cluster = options.startFirst(3)) {
+      assertEquals(10, executedOfBurst(cluster, place, "small", 1));
+      assertEquals(5, executedOfBurst(cluster, place, "large", 100));
+    }
+  }
+
+  /** Creates a group through the first node, and proposes 100 values at once. */
+  private static long executedOfBurst(ManagedCluster cluster, int place, String name, int bytes) {
+    cluster.node(0).group(name).create(TYPE, 3).join();
+    GroupHandle group = cluster.node(place).group(name);
+    List<CompletableFuture<ProposeResult>> burst =
+        IntStream.range(0, 100).mapToObj(i -> group.propose(new byte[bytes])).toList();
+    List<Status> results = burst.stream().map(each -> each.join().status()).toList();
+    int executed = Collections.frequency(results, Status.OK);
+    assertEquals(
+        Collections.nCopies(100 - executed, Status.OVERLOADED), results.subList(executed, 100));
+    assertEquals(Integer.toString(executed + 1), text(group.propose(bytes("a")).join().output()));
+    return executed;
   }
 
   @Test

@@ -17,7 +17,9 @@ public final class ClientBacklog {
   /** The time after which a request is overdue. */
   public static final long OVERDUE_NANOS = 500_000_000;
 
-  private static final int MAX_RECENT = 8_192;
+  /** The full window of one session leaves as much room for the others. */
+  private static final int MAX_RECENT = 2 * SessionWindow.MAX;
+
   private static final int MAX_RECENT_BYTES = 8 << 20;
   private static final int MAX_ALL = 65_536;
   private static final int MAX_ALL_BYTES = 64 << 20;

@@ -27,13 +27,14 @@ public final class NodeSender implements RequestSender {
   private final IntFunction<RequestRouter<?>> routers;
   private final HeldProposals held;
   private final Consumer<ProposeResult> refusals;
+  private final LateLimits lateLimits;
 
   /**
    * Creates a sender.
    *
    * @param routers returns the router of a group by its id. That of id 0 also takes names.
    * @param loop the loop of that router
-   * @param refusals counts the proposals that reach no replica because they are refused at once
+   * @param refusals counts the proposals that reach no replica because they are refused
    */
   public NodeSender(
       KnownGroups groups,
@@ -42,6 +43,7 @@ public final class NodeSender implements RequestSender {
       Clock clock,
       Consumer<ProposeResult> refusals) {
     this.refusals = refusals;
+    this.lateLimits = new LateLimits(groups, refusals);
     this.groups = groups;
     this.routers = routers;
     this.held = new HeldProposals(groups, routers, loop, clock);
@@ -67,6 +69,7 @@ public final class NodeSender implements RequestSender {
     GroupOptions own = key.hasId() ? groups.optionsOf(key.id()) : null;
     Proposal proposal =
         new Proposal(key, value, how, own == null ? timeout : own.proposeTimeout(), callback);
+    proposal.lateLimits = own == null ? lateLimits : null;
 
     ProposeResult refusal;
     if (own != null || (key.hasId() && groups.knows(key.id()))) {

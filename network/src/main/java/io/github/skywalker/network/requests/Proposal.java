@@ -56,6 +56,9 @@ final class Proposal implements Runnable {
   /** Null until the proposal is admitted. */
   @Nullable Intake intake;
 
+  /** Null unless a node has admitted the proposal without the limits of its group. */
+  @Nullable LateLimits lateLimits;
+
   long admittedAt;
 
   /** The value; null once a cancellation is sent in its place. */

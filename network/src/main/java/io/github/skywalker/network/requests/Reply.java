@@ -59,12 +59,13 @@ public record Reply(
     }
   }
 
-  /** Returns the size of an output that is held, or has come over a connection; otherwise 0. */
+  /** Returns the size of an output that consists of bytes; otherwise 0. */
   int outputBytes(int index) {
-    if (sent != null && index < sent.getOutputCount()) {
-      return sent.getOutput(index).size();
+    Object output = output(index);
+    if (output instanceof byte[] bytes) {
+      return bytes.length;
     }
-    return output(index) instanceof HeldBytes held ? held.length() : 0;
+    return output instanceof HeldBytes held ? held.length() : 0;
   }
 
   @Nullable Object output(int index) {

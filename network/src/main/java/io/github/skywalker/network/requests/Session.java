@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the loop of the router.
  */
 final class Session<T> {
-  /** The most proposals that are sent and not answered. */
-  static final int MAX_WINDOW = 4_096;
-
-  /** The window that a busy node leaves. */
-  private static final int MIN_BUSY_WINDOW = 16;
-
   private static final int MAX_SENT_BYTES = 4 << 20;
 
   /**
@@ -52,7 +46,7 @@ final class Session<T> {
   private final ArrayDeque<Proposal> toRepeat = new ArrayDeque<>();
   private final ArrayDeque<Proposal> unnumbered = new ArrayDeque<>();
 
-  /** Counts only the outputs that are large, or come over a connection. */
+  /** Also keeps the outputs of a window within the bound of the stored results. Rule E11. */
   private final ExpectedAnswers outputs = new ExpectedAnswers();
 
   private final AbandonedAttempt<T> abandoned = new AbandonedAttempt<>();
@@ -88,14 +82,7 @@ final class Session<T> {
 
   private long sentBytes;
 
-  /**
-   * The most proposals in {@link #sent}. It is 1 after a failure, and grows with each reply of a
-   * node that is not busy.
-   */
-  private int window;
-
-  /** The last sequence number that was sent before a busy node last halved the window. */
-  private long halvedUpTo;
+  private final SessionWindow window = new SessionWindow();
 
   /**
    * The first sequence number of the present attempt for which the node had no place, while it
@@ -252,7 +239,7 @@ final class Session<T> {
 
   private boolean hasRoom() {
     return overflowFrom == 0
-        && sent.size() < window
+        && sent.size() < window.size()
         && sentBytes < MAX_SENT_BYTES
         && outputs.hasRoom(sent.size());
   }
@@ -271,7 +258,7 @@ final class Session<T> {
     denial = null;
     overflowFrom = 0;
     sentBytes = 0;
-    window = 1;
+    window.set(1);
   }
 
   /* Replies. */
@@ -351,7 +338,7 @@ final class Session<T> {
     long accepted = sent.isEmpty() ? 0 : refusal.getSequence() - sent.element().sequence;
     if (overflowFrom == 0 && accepted > 0 && Replies.isOverloaded(refusal)) {
       overflowFrom = refusal.getSequence();
-      window = (int) Math.min(window, accepted);
+      window.set((int) Math.min(window.size(), accepted));
     }
     return overflowFrom != 0 && refusal.getSequence() >= overflowFrom;
   }
@@ -359,9 +346,9 @@ final class Session<T> {
   /** Sends the refused proposals to the same node again, when it has answered the earlier ones. */
   private void continueAfterOverflow() {
     if (overflowFrom != 0 && answeredUpTo + 1 >= overflowFrom) {
-      int accepted = window;
+      int accepted = window.size();
       rewind();
-      window = accepted;
+      window.set(accepted);
     }
   }
 
@@ -387,10 +374,13 @@ final class Session<T> {
       answeredUpTo = 0;
       nextSequence = 1;
       repeatedUpTo = 0;
-      halvedUpTo = 0;
       abandoned.clear();
       repliedAt = now;
-      window = MAX_WINDOW;
+      window.open();
+      Proposal first = unnumbered.peek();
+      if (first != null && first.lateLimits != null) {
+        first.lateLimits.refuseExcess(key, unnumbered);
+      }
     }
   }
 
@@ -404,9 +394,9 @@ final class Session<T> {
       }
       return;
     }
-    int count = Math.min(reply.count(), MAX_WINDOW);
+    int count = Math.min(reply.count(), SessionWindow.MAX);
     if (isPresent && overflowFrom == 0) {
-      adaptWindow(reply, count);
+      window.answered(reply, sent.size(), nextSequence - 1);
     }
     if (reply.sequence() + count <= oldest.sequence) {
       return;
@@ -442,19 +432,6 @@ final class Session<T> {
       rewind();
     }
     continueAfterOverflow();
-  }
-
-  /** Doubles the window in each round trip, or halves it while the node is busy. */
-  private void adaptWindow(SessionReply reply, int count) {
-    if (!reply.isBusy()) {
-      window = Math.min(MAX_WINDOW, window + count);
-      return;
-    }
-    if (reply.sequence() > halvedUpTo) {
-      halvedUpTo = nextSequence - 1;
-      window = Math.min(window, sent.size()) / 2;
-    }
-    window = Math.max(MIN_BUSY_WINDOW, window);
   }
 
   /**

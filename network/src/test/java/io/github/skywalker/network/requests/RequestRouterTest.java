@@ -14,6 +14,7 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -278,6 +279,45 @@ final class RequestRouterTest {
     assertEquals(List.of(4_096, 2_048, 1_024, 512, 256, 128, 64, 32, 16, 16), busy);
     assertEquals(List.of(16, 32, 64, 128, 256, 512, 800), free);
     assertEquals(10_000, results.stream().filter(Status.OK::equals).count());
+  }
+
+  private void proposeMany(int count) {
+    for (int i = 0; i < count; i++) {
+      propose(GROUP, result -> {});
+    }
+  }
+
+  @Test
+  void theWindowGrowsOnlyWhileItIsUsed() {
+    propose(GROUP, result -> {});
+    answerAll(new byte[0]);
+    proposeMany(50_000);
+    List<Integer> full = Stream.generate(() -> answer(new byte[0])).limit(5).toList();
+    for (int round = 0; round < 3; round++) {
+      proposeMany(1_000);
+      answerAll(new byte[0]);
+    }
+    proposeMany(50_000);
+
+    assertEquals(List.of(4_096, 8_192, 16_384, 16_384, 4_944), full);
+    assertEquals(4_096, destinations.takeSent().size());
+  }
+
+  @Test
+  void theOutputsOfAWindowHaveABoundAlsoFromALocalReplica() {
+    openSessionWithRuns();
+    proposeMany(20_000);
+    for (int round = 0; round < 2; round++) {
+      List<GroupRequest> runs = destinations.takeSent();
+      assertEquals(4_096, runs.stream().mapToInt(Runs::count).sum());
+      router.received(NODE, runs.stream().map(RequestRouterTest::withOutputsOf1KiB).toList());
+    }
+  }
+
+  private static Reply withOutputsOf1KiB(GroupRequest run) {
+    GroupReply reply =
+        Replies.to(run, GroupReply.Kind.DONE).setFurther(Runs.count(run) - 1).build();
+    return new Reply(reply, Collections.nCopies(Runs.count(run), new byte[1 << 10]));
   }
 
   @Test
