@@ -287,6 +287,7 @@ public final class PaxosNode implements Node {
             backups,
             nodeGroups.monitors.links,
             nodeGroups.services.results(),
+            nodeGroups::informedPeers,
             nodeGroups.balancer::prefer);
     peers.router.handle(
         (node, boot, message) -> layer.messages().receivedFromNode(node, message),

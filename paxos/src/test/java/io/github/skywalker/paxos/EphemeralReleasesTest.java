@@ -9,16 +9,13 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
-import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +200,7 @@ final class EphemeralReleasesTest {
     lab.write("bad", 1);
     Node faulty = startFaulty(3);
     lab.await(3, GroupReport.State.WAITING);
+    VirtualBed.pass(Duration.ofSeconds(1)); // A node that is unready may not have reported yet.
     if (isKilled) {
       lab.cluster.worlds.get(0).losesTo = node -> true;
     } else {
@@ -228,39 +226,6 @@ final class EphemeralReleasesTest {
     lab.cluster.stop(0);
 
     assertMembers(6, 1, 2);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aClosingNodeWaitsForTheFirstReportOfANodeThatIsReady(boolean besideFaultyNode)
-      throws IOException {
-    lab.write("bad", 1);
-    if (besideFaultyNode) {
-      startFaulty(3);
-      lab.await(3, GroupReport.State.WAITING);
-    }
-    AtomicInteger emptyHeartbeats = new AtomicInteger(Integer.MAX_VALUE);
-    HookedWorld world = new HookedWorld();
-    world.alters =
-        message ->
-            message.hasHeartbeat() && emptyHeartbeats.getAndDecrement() > 0
-                ? withoutGroups(message)
-                : message;
-    lab.cluster.worlds.put(6, world);
-    awaitReady(start(6));
-
-    emptyHeartbeats.set(12);
-    lab.cluster.stop(0);
-
-    Layout.Group group = lab.cluster.catalog(1).layout().group("g").orElseThrow();
-    assertTrue(group.hasMember(lab.cluster.id(6)), group.toString());
-    assertMembers(6, 1, 2);
-  }
-
-  private static Envelope withoutGroups(Envelope heartbeat) {
-    Envelope.Builder copy = heartbeat.toBuilder();
-    copy.getHeartbeatBuilder().clearMarks().setDigest(Heartbeats.WITHHELD);
-    return copy.build();
   }
 
   @Test

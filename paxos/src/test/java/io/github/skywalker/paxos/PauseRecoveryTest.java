@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three slow managed nodes recover from pauses under load, without help. */
 @VirtualTime
@@ -63,25 +63,36 @@ final class PauseRecoveryTest {
     writeToAll();
   }
 
-  /** Rule N5. No single group lags by many instances. */
+  private enum Gap {
+    PAUSE,
+    CUT,
+    RESTART
+  }
+
+  /** Rules N5, N11. No single group lags by many instances. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aNodeThatWasPausedOrCutOffGetsMastersOnlyAfterItsMachinesHaveCaughtUp(boolean isPaused)
-      throws IOException {
+  @EnumSource
+  void aNodeGetsMastersOnlyAfterItsMachinesHaveCaughtUp(Gap gap) throws IOException {
     start(30);
     Duration absence = Duration.ofSeconds(10);
     HookedWorld world = cluster.worlds.get(2);
-    if (isPaused) {
-      pause(2, absence);
-    } else {
-      world.drops = message -> true;
-      world.loses = message -> true;
+    switch (gap) {
+      case PAUSE -> pause(2, absence);
+      case CUT -> {
+        world.drops = message -> true;
+        world.loses = message -> true;
+      }
+      case RESTART -> cluster.stop(2);
     }
     write(40, absence);
     int missed = executed[0];
     commandTimeOfLastNode = Duration.ofMillis(100);
     world.drops = message -> false;
     world.loses = message -> false;
+    if (gap == Gap.RESTART) {
+      executed[2] = 0;
+      startNode(2);
+    }
 
     Wait.seconds(120).until(() -> executed[2] >= missed || led(2) > 0);
 

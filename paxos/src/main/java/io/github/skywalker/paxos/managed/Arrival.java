@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a new node unready until the groups that lack a member have got one. Otherwise a rollout
  * would stop a further member of them. An ephemeral node also waits for its {@link Trials}, and
- * until it could take over from a node that closes. Rules J9, J13.
+ * until it could take over from a node that closes. The last step is its {@link FirstReport}. Rules
+ * J9, J13.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -36,6 +37,10 @@ final class Arrival {
 
   /** The catalog need not have more members for a rollout to continue. */
   private static final int CATALOG_MEMBERS = 3;
+
+  private static final String UNREPORTED =
+      "this node is new, and the members of the catalog have not acknowledged its first report yet."
+          + " If that lasts, check their links to this node with \"skywalker status\"";
 
   private enum Phase {
     /** The copy of the catalog may be old. */
@@ -50,6 +55,7 @@ final class Arrival {
   private final CatalogAccess catalog;
   private final Executor background;
   private final Trials trials;
+  private final FirstReport report;
   private final boolean isEphemeral;
   private final long settlingNanos;
 
@@ -63,13 +69,18 @@ final class Arrival {
   private volatile String reason = "this node is new, and reads the catalog";
   private long waitingSince;
 
+  /** Unlike {@link #waitingSince}, an outage of the catalog does not change this time. */
+  private long caughtUpAt;
+
   Arrival(
       NodeResources resources,
       JoinedCluster cluster,
       ClusterView view,
       Tasks tasks,
       CatalogAccess catalog,
-      LocalReplicas replicas) {
+      LocalReplicas replicas,
+      FirstReport report) {
+    this.report = report;
     this.cluster = cluster;
     this.view = view;
     this.tasks = tasks;
@@ -100,6 +111,7 @@ final class Arrival {
           () -> {
             phase = Phase.WAITING;
             waitingSince = now;
+            caughtUpAt = now;
           });
     } else if (isPending()) {
       await(now);
@@ -120,10 +132,12 @@ final class Arrival {
     boolean hasMachines = isEphemeral && !view.isWitness(view.self());
     String ofTrials = hasMachines ? trials.check(hasSettled(now), now) : null;
     String obstacle = ofTrials != null ? ofTrials : findAwaitedGroup(now);
-    if (obstacle == null) {
+    if (obstacle != null) {
+      reason = obstacle;
+    } else if (report.check(now - caughtUpAt < settlingNanos)) {
       phase = Phase.COMPLETE;
     } else {
-      reason = obstacle;
+      reason = UNREPORTED;
     }
   }
 

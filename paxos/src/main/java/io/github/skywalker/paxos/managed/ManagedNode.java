@@ -43,9 +43,11 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * The last stage of a node in a managed cluster. It only builds the parts of this package.
@@ -64,6 +66,7 @@ public final class ManagedNode {
   /**
    * Creates the stage, which does nothing before {@link #start}.
    *
+   * @param informedPeers see {@link FirstReport}
    * @param balancer receives the facts from the catalog that concern masters
    */
   public ManagedNode(
@@ -77,6 +80,7 @@ public final class ManagedNode {
       NodeCheckpoints checkpoints,
       LinkWatch links,
       ResultCounter results,
+      Supplier<CompletableFuture<Set<Integer>>> informedPeers,
       Consumer<MasterPreferences> balancer) {
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
@@ -138,7 +142,15 @@ public final class ManagedNode {
             access,
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
-    Arrival arrival = new Arrival(resources, cluster, view, tasks, access, replicas);
+    Arrival arrival =
+        new Arrival(
+            resources,
+            cluster,
+            view,
+            tasks,
+            access,
+            replicas,
+            new FirstReport(view, tasks, informedPeers));
     this.drain = new SelfDrain(resources, view, newcomers);
     RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view, outages);
     ManagedParts parts =

@@ -46,6 +46,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,9 @@ final class HeartbeatLoop {
 
   /** Whether the leaders were woken because new values now get a time (Rule T1). */
   private boolean timeTold;
+
+  /** The change number that {@link #informedPeers} asks for; 0 before its first call. */
+  private long firstReport;
 
   private boolean stopped;
 
@@ -189,6 +193,23 @@ final class HeartbeatLoop {
             sendToAll();
           }
         });
+  }
+
+  /**
+   * Returns the peers that have acknowledged the groups as they were at the first call, which sends
+   * an extra heartbeat. Rule J17. Thread: any.
+   */
+  CompletableFuture<Set<Integer>> informedPeers() {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          if (firstReport == 0 && !stopped) {
+            collectChanges();
+            firstReport = heartbeats.groups().lastNumber();
+            sendToAll();
+          }
+          return firstReport == 0 ? Set.of() : heartbeats.peersThatKnow(firstReport);
+        },
+        loop);
   }
 
   private void sendToAll() {
@@ -409,6 +430,9 @@ final class HeartbeatLoop {
             () -> {
               if (heartbeats.granted(from, grant, clock.nanos())) {
                 heldGrantChanged(from);
+              }
+              if (grants.holds(from, clock.nanos())) {
+                peerGroups.answered(from);
               }
               setLapseTimer();
             });

@@ -38,6 +38,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RequestBounds;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -259,6 +260,11 @@ public final class NodeGroups {
         ? CompletableFuture.completedFuture(
             ProposalCheck.notOpen(resources.nodeId(), group, false, resources.labels()))
         : found.transferMaster(successor);
+  }
+
+  /** See {@link HeartbeatLoop#informedPeers}. */
+  public CompletableFuture<Set<Integer>> informedPeers() {
+    return heartbeatLoop.informedPeers();
   }
 
   /** A master marks values at once, so the other nodes need the cause for their results. */

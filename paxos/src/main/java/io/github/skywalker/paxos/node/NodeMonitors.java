@@ -5,10 +5,10 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
 import io.github.skywalker.paxos.controllers.disk.WitnessLog;
-import io.github.skywalker.paxos.controllers.health.Absence;
 import io.github.skywalker.paxos.controllers.health.CertificateCheck;
 import io.github.skywalker.paxos.controllers.health.GroupTotals;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
+import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.controllers.health.ReadySignal;
 import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.health.ServiceMonitor;
@@ -33,11 +33,13 @@ import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -92,10 +94,19 @@ public final class NodeMonitors {
   private final WorkList withWarnings;
 
   private final Heartbeats heartbeats;
-  private final Absence absence;
+  private final PeerGroups reports;
 
-  /** The last result of {@link HealthCheck#isCatchingUp}. */
-  private volatile boolean isCatchingUp = true;
+  /**
+   * Counts the heartbeats at which this node could not know which values it has missed: after its
+   * start, a pause or a cut. Written by the heartbeat loop.
+   */
+  private final AtomicInteger blindBeats = new AtomicInteger();
+
+  /** Whether the last heartbeat was such a one. */
+  private volatile boolean isBlind = true;
+
+  /** The value of {@link #blindBeats} after which this node has caught up; -1 if it has not. */
+  private volatile int caughtUpAfter = -1;
 
   NodeMonitors(
       NodeServices services,
@@ -117,7 +128,7 @@ public final class NodeMonitors {
     this.groups = groups;
     this.heartbeats = peers.heartbeats;
     this.outrunCopies = peers.outrunCopies;
-    this.absence = new Absence(heartbeats.leaseNanos());
+    this.reports = peers.hosted;
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock, resources.labels());
     this.certificate =
         new CertificateCheck(
@@ -263,14 +274,32 @@ public final class NodeMonitors {
 
   /** Called after each heartbeat. Thread: heartbeat loop. */
   void check() {
-    long now = clock.nanos();
-    absence.beat(!heartbeats.reports(now).isEmpty(), now);
-    links.check(isCatchingUp || absence.isCatchingUp());
+    noteContacts(clock.nanos());
+    links.check(isCatchingUp());
     time.check();
     certificate.check();
     if (isExamining.compareAndSet(false, true)) {
       loop.execute(this::examineGroups);
     }
+  }
+
+  /**
+   * The loss of one peer is no gap. But after a gap, each peer that answers must report. Rule N11.
+   */
+  private void noteContacts(long now) {
+    Set<Integer> heard = heartbeats.reports(now).keySet();
+    Set<Integer> reached = heartbeats.reached(now);
+    isBlind =
+        heard.stream().noneMatch(reports::showsMissedValues)
+            || (isBlind
+                && !heard.stream().filter(reached::contains).allMatch(reports::showsMissedValues));
+    if (isBlind) {
+      blindBeats.incrementAndGet();
+    }
+  }
+
+  private boolean isCatchingUp() {
+    return caughtUpAfter != blindBeats.get();
   }
 
   /** On the heartbeat loop, this would delay the grants, and so cause further outages. */
@@ -280,8 +309,10 @@ public final class NodeMonitors {
       return;
     }
     long began = clock.nanos();
-    isCatchingUp = health.isCatchingUp();
-    absence.check(health::lacksOverdueValues, began);
+    int blind = blindBeats.get();
+    if (isCatchingUp() || !health.hasBeenFit()) { // Otherwise progress causes no work.
+      caughtUpAfter = isBlind || health.isCatchingUp() ? -1 : blind;
+    }
     service.check();
     start.check();
     warningLog.check();

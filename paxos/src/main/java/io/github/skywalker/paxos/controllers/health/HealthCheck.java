@@ -227,25 +227,17 @@ public final class HealthCheck {
     return hasBeenFit;
   }
 
-  /** Whether this node still opens its groups after its start, or learns what it has missed. */
+  /** Whether this node still opens its groups after its start, or working machines lag. Rule N5. */
   public boolean isCatchingUp() {
     long now = clock.nanos();
+    Managed layer = managed;
     IntFunction<Optional<ReadOnlyGroup>> lagging =
         id ->
             Optional.ofNullable(groups.get(id))
-                .filter(group -> !group.life().isStopped() && lags(group, group.view(), now));
-    return !hasBeenFit && (ofNode() != null || suspects.findFirst(lagging).isPresent());
-  }
-
-  /** Whether working machines have not executed a value that a peer reported a lease ago. */
-  public boolean lacksOverdueValues() {
-    long now = clock.nanos();
-    return suspects
-        .findFirst(
-            id ->
-                Optional.ofNullable(groups.get(id))
-                    .filter(each -> peerReplicas.isOverdue(each, now)))
-        .isPresent();
+                .filter(group -> layer == null || !layer.isOptional(group))
+                .filter(group -> !group.life().isStopped() && !group.status().hangs())
+                .filter(group -> lags(group, group.view(), now));
+    return (!hasBeenFit && ofNode() != null) || suspects.findFirst(lagging).isPresent();
   }
 
   /** Returns the number of groups that refuse all requests on this node. */

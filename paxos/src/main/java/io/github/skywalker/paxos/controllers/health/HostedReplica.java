@@ -73,6 +73,11 @@ public final class HostedReplica {
     }
   }
 
+  /** Raises {@link #catchUpTo} to the last report. */
+  void includeMissed() {
+    catchUpTo = chosenUpTo;
+  }
+
   /** Returns the newest {@link #chosenUpTo} that had arrived at a time, which is a lease ago. */
   synchronized long upToAt(long nanos) {
     if (nanos - lastAt >= 0) {

@@ -39,6 +39,9 @@ public final class PeerGroups {
     /** Whether the peer has told all changes of its groups since the present contact began. */
     volatile boolean isCurrent;
 
+    /** Whether its heartbeats may have waited during a silence, and so tell old instances. */
+    boolean mayBeOld;
+
     /** Whether its reports are to be dropped when its connection ends. */
     boolean isRemoved;
 
@@ -155,6 +158,7 @@ public final class PeerGroups {
     peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
     peer.reached = heartbeat.links().reached();
     if (wasSilent) {
+      peer.mayBeOld |= peer.isCurrent; // On a new connection, no heartbeat has waited.
       peer.beginContact();
     }
     List<HostedReplica> named =
@@ -176,6 +180,28 @@ public final class PeerGroups {
       peer.isCurrent = true;
     }
     return named;
+  }
+
+  /**
+   * Called when a peer has answered a heartbeat within the lease. The heartbeats that waited during
+   * a silence have arrived before that answer, so the contact begins again, as on a new connection.
+   */
+  public void answered(int node) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.mayBeOld) {
+      peer.mayBeOld = false;
+      peer.beginContact();
+      peer.groups.values().forEach(HostedReplica::includeMissed);
+    }
+  }
+
+  /**
+   * Returns whether the reports of a peer show all values that this node has missed before the
+   * present contact. Thread: heartbeat loop.
+   */
+  public boolean showsMissedValues(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isCurrent && !peer.mayBeOld;
   }
 
   /** Notes whether a peer has failed to open some of its managed groups. */

@@ -1,8 +1,5 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
-import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
@@ -77,24 +74,5 @@ public record PeerReplicas(int self, PeerGroups peers, Grants grants, Clock cloc
 
   private boolean runs(int node, long now) {
     return node == self || grants.hears(node, now);
-  }
-
-  /** Whether this member's machines work, and lack a value that a peer reported a lease ago. */
-  boolean isOverdue(ReadOnlyGroup group, long now) {
-    Membership membership = group.view().membership();
-    if (group.life().isStopped() || group.status().hangs() || !membership.contains(self)) {
-      return false;
-    }
-    for (Member member : membership.members()) {
-      HostedReplica hosted = peers.find(member.nodeId(), group.id());
-      if (hosted != null
-          && hosted.participation() == Participation.VOTES
-          && grants.hears(member.nodeId(), now)
-          && !group.isStranger(member.nodeId())
-          && peers.overdueUpTo(hosted, now) > group.appliedUpTo()) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -373,9 +373,7 @@ public final class Placement implements Balance.Moves {
         spread.leaves(worst)
             ? target(spread, worst)
             : target(spread, worst, spot -> spread.allows(List.of(), List.of(spot)));
-    if ((target == null || spread.waitsOn(target)) && awaitsReport(spread, worst)) {
-      return true;
-    } else if (target != null && spread.leaves(worst)) {
+    if (target != null && spread.leaves(worst)) {
       move(spread, worst, target);
     } else if (target != null && spread.isCatalog()) {
       growCatalog(spread, wanted, target);
@@ -387,18 +385,6 @@ public final class Placement implements Balance.Moves {
       var unused = moveWitness(spread);
     }
     return true;
-  }
-
-  /**
-   * Whether a closing member has time to wait for a new node that has not reported its state yet.
-   * That node may be ready already. Rule G25.
-   */
-  private boolean awaitsReport(Spread spread, Spot member) {
-    return member.site.isUp
-        && member.site.departure == CatalogNode.Departure.LEAVING
-        && spots.values().stream()
-            .filter(spot -> spot.site.isUp && !spot.site.isLeaving && !spot.site.hasSpace)
-            .anyMatch(spot -> spread.isUnreported(spot) && mayGet(spot, spread));
   }
 
   /** Orders the members so that the loss of the last one weakens the group least. */

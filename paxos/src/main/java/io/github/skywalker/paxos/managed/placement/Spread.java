@@ -124,11 +124,6 @@ final class Spread {
     return votes.condition(spot.site.id(), group.getId()) == StateCondition.WAITING;
   }
 
-  /** Whether a full node has not reported its replica of the catalog, which each node has. */
-  boolean isUnreported(Spot spot) {
-    return votes.condition(spot.site.id(), Catalog.GROUP) == StateCondition.UNKNOWN;
-  }
-
   boolean survivesAnyZone() {
     return CatalogSize.allowsLossOfAnyZone(
         members.stream().map(member -> member.site).toList(), members.size());

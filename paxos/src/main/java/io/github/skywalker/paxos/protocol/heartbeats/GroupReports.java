@@ -100,7 +100,8 @@ public final class GroupReports {
     return byGroup.size();
   }
 
-  long lastNumber() {
+  /** Returns the number of the newest change. */
+  public long lastNumber() {
     return lastNumber;
   }
 

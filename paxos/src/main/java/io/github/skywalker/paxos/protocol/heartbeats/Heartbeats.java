@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.protocol.heartbeats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -324,6 +325,13 @@ public final class Heartbeats {
   /** The state of the groups on this node, which the heartbeats tell. */
   public GroupReports groups() {
     return groups;
+  }
+
+  /** Returns the connected peers that have acknowledged all changes up to a number. */
+  public Set<Integer> peersThatKnow(long changeNumber) {
+    Set<Integer> informed = new TreeSet<>(peers.keySet());
+    informed.removeIf(node -> Objects.requireNonNull(peers.get(node)).acknowledged < changeNumber);
+    return informed;
   }
 
   /** Returns the next heartbeat for each peer, by node id. */
