@@ -14,7 +14,6 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
-import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -414,22 +413,10 @@ public final class ManagedRestore {
                 Objects.requireNonNull(rows.get(group)).getFoundersList().stream()
                     .map(node -> Objects.requireNonNull(byId.get(node)))
                     .toList());
-    try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
-      NodeCard card =
-          NodeCard.newBuilder()
-              .setReplacement(CatalogImages.replacement(clusterId, catalog))
-              .build();
-      NodeDirectory.writeCluster(target.disk(), target.path(), card.toByteArray());
-      new NodeWriter(
-              saved,
-              isWitness(address),
-              clusterName,
-              List.copyOf(byId.values()),
-              founders,
-              target,
-              progress)
-          .write(self.nodeId());
-      target.complete();
-    }
+    NodeCard card =
+        NodeCard.newBuilder().setReplacement(CatalogImages.replacement(clusterId, catalog)).build();
+    List<Member> all = List.copyOf(byId.values());
+    new NodeWriter(saved, isWitness(address), clusterName, all, founders, progress)
+        .write(self.nodeId(), dataDirectory, card);
   }
 }

@@ -46,17 +46,14 @@ import java.util.stream.Collectors;
  */
 public final class ManagedSource implements Closeable {
 
+  private final SavedSource source;
   private final SavedCluster saved;
   private final CatalogImage catalog;
-  private final List<Restore.Group> groups;
-  private final Closeable directories;
 
-  private ManagedSource(
-      SavedCluster saved, CatalogImage catalog, List<Restore.Group> groups, Closeable directories) {
-    this.saved = saved;
+  private ManagedSource(SavedSource source, CatalogImage catalog) {
+    this.source = source;
+    this.saved = source.content();
     this.catalog = catalog;
-    this.groups = List.copyOf(groups);
-    this.directories = directories;
   }
 
   /**
@@ -73,7 +70,7 @@ public final class ManagedSource implements Closeable {
       return Optional.empty();
     }
     SavedCluster saved = reader.read(id -> id != Catalog.GROUP);
-    return Optional.of(new ManagedSource(saved, reader.catalog(), saved.complete(), () -> {}));
+    return Optional.of(new ManagedSource(() -> saved, reader.catalog()));
   }
 
   /**
@@ -124,8 +121,7 @@ public final class ManagedSource implements Closeable {
       survivors.close();
       throw failed;
     }
-    return Optional.of(
-        new ManagedSource(survivors.content(), catalog, survivors.reports(), survivors));
+    return Optional.of(new ManagedSource(survivors, catalog));
   }
 
   private static IOException needsOtherCommands(String reason) {
@@ -150,7 +146,7 @@ public final class ManagedSource implements Closeable {
 
   /** Returns the groups whose state is present, ordered by id and without the catalog. */
   public List<Restore.Group> groups() {
-    return groups;
+    return source.reports();
   }
 
   /** See {@link Restore#usedNodeIds}. */
@@ -208,12 +204,7 @@ public final class ManagedSource implements Closeable {
 
     @Override
     public SavedCluster read(IntPredicate wanted) {
-      return new SavedCluster(
-          saved.id(),
-          saved.clusterName(),
-          saved.groups().stream().filter(group -> wanted.test(group.id())).toList(),
-          saved.highestBoot(),
-          saved.usedNodeIds());
+      return saved.with(saved.groups().stream().filter(group -> wanted.test(group.id())).toList());
     }
 
     @Override
@@ -225,6 +216,6 @@ public final class ManagedSource implements Closeable {
   /** Closes the data directories of the remaining nodes. */
   @Override
   public void close() throws IOException {
-    directories.close();
+    source.close();
   }
 }

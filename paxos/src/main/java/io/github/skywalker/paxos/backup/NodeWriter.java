@@ -7,12 +7,9 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.copy.GroupWriter;
 import io.github.skywalker.paxos.group.copy.SavedGroup;
-import io.github.skywalker.storage.Journal;
-import io.github.skywalker.storage.JournalOptions;
-import io.github.skywalker.storage.index.MemoryIndex;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the data directory of one founding member of a new cluster. All founding members begin
@@ -45,7 +43,6 @@ final class NodeWriter {
   private final String clusterName;
   private final List<Member> nodes;
   private final IntFunction<Membership> founders;
-  private final TargetDirectory target;
   private final Consumer<BackupProgress> progress;
 
   /**
@@ -61,34 +58,36 @@ final class NodeWriter {
       String clusterName,
       List<Member> nodes,
       IntFunction<Membership> founders,
-      TargetDirectory target,
       Consumer<BackupProgress> progress) {
     this.saved = isWitness ? saved.withoutMachines() : saved;
     this.isWitness = isWitness;
     this.clusterName = clusterName;
     this.nodes = nodes;
     this.founders = founders;
-    this.target = target;
     this.progress = progress;
   }
 
-  /** Writes the directory of one of the members. */
-  void write(int nodeId) throws IOException {
+  /**
+   * Writes the directory of one of the members. Deletes its content after a failure.
+   *
+   * @param card holds the catalog of a managed cluster; null for a static one
+   */
+  void write(int nodeId, Path dataDirectory, @Nullable NodeCard card) throws IOException {
+    try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
+      if (card != null) {
+        NodeDirectory.writeCluster(target.disk(), target.path(), card.toByteArray());
+      }
+      fill(target, nodeId);
+      target.complete();
+    }
+  }
+
+  private void fill(TargetDirectory target, int nodeId) throws IOException {
     target.requireSpace(saved.bytes() + SEGMENT_BYTES);
     byte[] dataId = dataId(nodeId);
-    Path log = target.path().resolve(NodeDirectory.LOG);
-    try (ThreadLoop background = new ThreadLoop("skywalker-restore", Clock.SYSTEM);
-        Journal journal =
-            Journal.open(
-                target.disk(),
-                log,
-                dataId,
-                new JournalOptions(SEGMENT_BYTES, 0, false),
-                background,
-                new MemoryIndex(),
-                Progress.silent())) {
-      writeGroups(journal);
-      journal.sync();
+    try (ThreadLoop background = new ThreadLoop("skywalker-restore", Clock.SYSTEM)) {
+      GroupWriter.writeNewLog(
+          target.disk(), target.path(), dataId, SEGMENT_BYTES, background, this::writeGroups);
     }
     Map<Integer, byte[]> peers = new TreeMap<>();
     for (Member member : nodes) {
@@ -109,8 +108,7 @@ final class NodeWriter {
     return Arrays.copyOf(Hashing.sha256().hashString(text, UTF_8).asBytes(), DATA_ID_BYTES);
   }
 
-  private void writeGroups(Journal journal) throws IOException {
-    GroupWriter writer = new GroupWriter(target.disk(), target.path(), GroupWriter.Log.of(journal));
+  private void writeGroups(GroupWriter writer) throws IOException {
     int groups = saved.groups().size();
     for (int i = 0; i < groups; i++) {
       int done = i;
@@ -123,6 +121,5 @@ final class NodeWriter {
               progress.accept(
                   new BackupProgress(groups, done, group.bytes() - group.valueBytes(), copied)));
     }
-    writer.flush();
   }
 }

@@ -43,17 +43,13 @@ public final class Restore implements Closeable {
    */
   public record Group(int id, long upTo, long chosenUpTo, long last, @Nullable String damage) {}
 
+  private final SavedSource source;
   private final SavedCluster saved;
-  private final List<Group> groups;
-  private final List<Path> witnesses;
-  private final Closeable source;
   private Consumer<BackupProgress> progress = unused -> {};
 
-  private Restore(SavedCluster saved, List<Group> groups, List<Path> witnesses, Closeable source) {
-    this.witnesses = witnesses;
-    this.saved = saved;
-    this.groups = List.copyOf(groups);
+  private Restore(SavedSource source) {
     this.source = source;
+    this.saved = source.content();
   }
 
   /**
@@ -71,7 +67,7 @@ public final class Restore implements Closeable {
               + " is the backup of a managed cluster. Use ManagedSource or ManagedRestore, or"
               + " the command \"restore-managed\".");
     }
-    return new Restore(saved, saved.complete(), List.of(), () -> {});
+    return new Restore(() -> saved);
   }
 
   /**
@@ -93,8 +89,7 @@ public final class Restore implements Closeable {
    *     out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
-    Survivors survivors = Survivors.ofStaticGroups(dataDirectories);
-    return new Restore(survivors.content(), survivors.reports(), survivors.witnesses(), survivors);
+    return new Restore(Survivors.ofStaticGroups(dataDirectories));
   }
 
   /** Returns the name of the former cluster. */
@@ -104,12 +99,12 @@ public final class Restore implements Closeable {
 
   /** Returns the directories of the surviving nodes that are witnesses. Empty for a backup. */
   public List<Path> witnessDirectories() {
-    return witnesses;
+    return source.witnesses();
   }
 
   /** Returns the groups, ordered by id. */
   public List<Group> groups() {
-    return groups;
+    return source.reports();
   }
 
   /**
@@ -173,18 +168,9 @@ public final class Restore implements Closeable {
           "Node " + nodeId + " is not one of the founding members " + members.members());
     }
     saved.requireOtherName(clusterName);
-    try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
-      new NodeWriter(
-              saved,
-              isWitness,
-              clusterName,
-              List.copyOf(members.members()),
-              group -> members,
-              target,
-              progress)
-          .write(nodeId);
-      target.complete();
-    }
+    List<Member> nodes = List.copyOf(members.members());
+    new NodeWriter(saved, isWitness, clusterName, nodes, group -> members, progress)
+        .write(nodeId, dataDirectory, null);
   }
 
   /** Closes the source. */

@@ -20,17 +20,14 @@ record SavedCluster(
     int highestBoot,
     SortedSet<Integer> usedNodeIds) {
 
-  /** Returns the part that a witness gets. */
-  SavedCluster withoutMachines() {
-    List<SavedGroup> reduced = groups.stream().map(SavedGroup::withoutMachines).toList();
-    return new SavedCluster(id, clusterName, reduced, highestBoot, usedNodeIds);
+  /** Returns the same cluster with other groups. */
+  SavedCluster with(List<SavedGroup> others) {
+    return new SavedCluster(id, clusterName, others, highestBoot, usedNodeIds);
   }
 
-  /** Describes the groups of a backup, which lack no chosen value. */
-  List<Restore.Group> complete() {
-    return groups.stream()
-        .map(group -> new Restore.Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null))
-        .toList();
+  /** Returns the part that a witness gets. */
+  SavedCluster withoutMachines() {
+    return with(groups.stream().map(SavedGroup::withoutMachines).toList());
   }
 
   /** Throws {@link IllegalArgumentException} if a new cluster would have the former name. */

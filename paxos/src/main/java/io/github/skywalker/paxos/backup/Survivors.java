@@ -10,7 +10,6 @@ import io.github.skywalker.paxos.group.copy.ValueConverter;
 import io.github.skywalker.paxos.group.copy.Vote;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.storage.disk.DamagedException;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * chosen, else that of the highest ballot. The lost nodes may have chosen and acknowledged that
  * value. A witness contributes its values, but never a checkpoint (Rule W4).
  */
-final class Survivors implements Closeable {
+final class Survivors implements SavedSource {
 
   private final List<SurvivingNode> nodes = new ArrayList<>();
   private final List<SavedGroup> groups = new ArrayList<>();
@@ -110,18 +109,19 @@ final class Survivors implements Closeable {
     }
   }
 
-  /** Returns everything that a new cluster takes over. */
-  SavedCluster content() {
+  @Override
+  public SavedCluster content() {
     return new SavedCluster(
         id(), nodes.get(0).meta().clusterName(), groups, highestBoot, usedNodeIds);
   }
 
-  /** Returns the state of each group, ordered by id. */
-  List<Restore.Group> reports() {
-    return reports;
+  @Override
+  public List<Restore.Group> reports() {
+    return List.copyOf(reports);
   }
 
-  List<Path> witnesses() {
+  @Override
+  public List<Path> witnesses() {
     return nodes.stream().filter(SurvivingNode::isWitness).map(SurvivingNode::directory).toList();
   }
 

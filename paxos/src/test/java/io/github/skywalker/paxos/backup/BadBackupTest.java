@@ -177,19 +177,15 @@ final class BadBackupTest {
     assertMessage(
         "of free space",
         IOException.class,
-        () -> {
-          try (TargetDirectory opened = TargetDirectory.open(target)) {
+        () ->
             new NodeWriter(
                     saved,
                     false,
                     "new",
                     List.copyOf(FOUNDING.members()),
                     group -> FOUNDING,
-                    opened,
                     unused -> {})
-                .write(1);
-          }
-        });
+                .write(1, target, null));
     assertFalse(Files.exists(target));
   }
 

@@ -12,6 +12,8 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.group.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.protocol.core.Write;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
+import io.github.skywalker.storage.Journal;
+import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
@@ -19,6 +21,10 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.index.MemoryIndex;
+import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.Progress;
+import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,6 +65,11 @@ public final class GroupWriter {
     }
   }
 
+  /** Writes the groups of a new data directory. */
+  public interface Content {
+    void writeTo(GroupWriter writer) throws IOException;
+  }
+
   private final Disk disk;
   private final Path dataDirectory;
   private final Log log;
@@ -72,6 +83,31 @@ public final class GroupWriter {
     this.disk = disk;
     this.dataDirectory = dataDirectory;
     this.log = log;
+  }
+
+  /** Creates the log of a new data directory, writes groups, and syncs the log. */
+  public static void writeNewLog(
+      Disk disk,
+      Path directory,
+      byte[] dataId,
+      int segmentBytes,
+      RunLoop background,
+      Content groups)
+      throws IOException {
+    try (Journal journal =
+        Journal.open(
+            disk,
+            directory.resolve(NodeDirectory.LOG),
+            dataId,
+            new JournalOptions(segmentBytes, 0, false),
+            background,
+            new MemoryIndex(),
+            Progress.silent())) {
+      GroupWriter writer = new GroupWriter(disk, directory, Log.of(journal));
+      groups.writeTo(writer);
+      writer.flush();
+      journal.sync();
+    }
   }
 
   /**

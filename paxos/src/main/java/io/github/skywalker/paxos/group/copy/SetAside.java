@@ -6,16 +6,12 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
-import io.github.skywalker.storage.Journal;
-import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.ExceptionText;
-import io.github.skywalker.util.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,20 +90,13 @@ public final class SetAside {
     DurableFiles.createDirectories(disk, staged);
     byte[] dataId = resources.world().freshDataId();
     Member only = new Member(NODE_ID, "127.0.0.1", options.self().port());
-    try (Journal journal =
-        Journal.open(
-            disk,
-            staged.resolve(NodeDirectory.LOG),
-            dataId,
-            new JournalOptions(segmentBytes, 0, false),
-            resources.loops().background(),
-            new MemoryIndex(),
-            Progress.silent())) {
-      GroupWriter writer = new GroupWriter(disk, staged, GroupWriter.Log.of(journal));
-      writer.write(saved, group, Membership.founding(List.of(only)), copied -> {});
-      writer.flush();
-      journal.sync();
-    }
+    GroupWriter.writeNewLog(
+        disk,
+        staged,
+        dataId,
+        segmentBytes,
+        resources.loops().background(),
+        writer -> writer.write(saved, group, Membership.founding(List.of(only)), copied -> {}));
     NodeDirectory.create(
         disk, staged, options.clusterName(), NODE_ID, dataId, BOOT_COUNT, Map.of());
     checkpoints.suspect().linkInto(staged);
