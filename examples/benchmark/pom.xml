@@ -45,6 +45,18 @@
       <artifactId>skywalker-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-service</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- The relay and the calls for processes need only the JDK. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -13,7 +13,7 @@
   <artifactId>skywalker-service</artifactId>
 
   <name>Skywalker service</name>
-  <description>The code that the services share.</description>
+  <description>The code that the examples share.</description>
 
   <dependencies>
     <dependency>

@@ -46,8 +46,16 @@
       <artifactId>leveldbjni-all</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-service</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- The relay and the calls for processes need only the JDK. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

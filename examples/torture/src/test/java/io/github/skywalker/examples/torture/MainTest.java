@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.github.skywalker.examples.torture.cluster.SystemCommand;
+import io.github.skywalker.examples.service.process.SystemCommand;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.node.ExitCodes;
 import io.github.skywalker.util.Jvm;

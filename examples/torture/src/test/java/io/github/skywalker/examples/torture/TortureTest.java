@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.skywalker.examples.service.process.SystemCommand;
 import io.github.skywalker.examples.torture.cluster.Fault;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.cluster.ServiceSettings;
-import io.github.skywalker.examples.torture.cluster.SystemCommand;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.github.skywalker.examples.benchmark.sites;
 
 import io.github.skywalker.examples.benchmark.load.Sample;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
+import io.github.skywalker.examples.service.relay.Link;
+import io.github.skywalker.examples.service.relay.Relay;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,12 +23,12 @@ final class LinkProbe implements Closeable {
   private final Socket near = new Socket();
   private final Socket far;
 
-  LinkProbe(Relay relay) throws IOException {
+  LinkProbe(Relay relay, Link link) throws IOException {
     InetSocketAddress anyPort = Site.address(0);
     try (ServerSocket server = new ServerSocket()) {
       server.bind(anyPort);
       server.setSoTimeout(TIMEOUT_MILLIS);
-      near.connect(relay.forward(anyPort, server.getLocalSocketAddress()));
+      near.connect(relay.forward(anyPort, server.getLocalSocketAddress(), link, link));
       far = server.accept();
     }
     near.setSoTimeout(TIMEOUT_MILLIS);

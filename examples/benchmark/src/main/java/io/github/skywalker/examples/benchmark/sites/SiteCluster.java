@@ -9,6 +9,7 @@ import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
 import io.github.skywalker.examples.benchmark.system.RemoteNode;
+import io.github.skywalker.examples.service.relay.Relay;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ public final class SiteCluster implements Closeable {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final Relay relay;
+  private final LongLink longLink;
   private final LinkProbe probe;
   private final Workload work;
   private final List<Endpoint> nodes = new ArrayList<>();
@@ -42,14 +44,15 @@ public final class SiteCluster implements Closeable {
    */
   public SiteCluster(Duration roundTrip, Workload work) throws IOException {
     this.work = work;
-    this.relay = new Relay(roundTrip);
-    this.probe = new LinkProbe(relay);
+    this.relay = new Relay();
+    this.longLink = new LongLink(roundTrip);
+    this.probe = new LinkProbe(relay, longLink);
   }
 
   /** Corrects the delay of the relay. Returns its round trips afterwards, in nanoseconds. */
   public Histogram calibrateLink() throws IOException {
     Duration time = work.duration().dividedBy(4);
-    relay.correct(Duration.ofNanos(probe.measure(time).getMinValue()));
+    longLink.correct(Duration.ofNanos(probe.measure(time).getMinValue()));
     return probe.measure(time);
   }
 
@@ -57,7 +60,7 @@ public final class SiteCluster implements Closeable {
   public void startNodes(List<ChildProcess> processes, Path directory) throws IOException {
     List<Site> sites = Site.find(processes.size());
     for (Site site : sites) {
-      relay.forward(site.relayAddress(), site.nodeAddress());
+      relay.forward(site.relayAddress(), site.nodeAddress(), longLink, longLink);
     }
     List<String> words = sites.stream().map(Site::toString).toList();
     for (int id = 1; id <= sites.size(); id++) {

@@ -2,13 +2,13 @@ package io.github.skywalker.examples.benchmark.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.examples.service.process.Processes;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ChildProcess implements Closeable {
   /** The prefix of an answer that reports an error. */
   public static final String TROUBLE = "trouble: ";
 
-  private static final long LONGEST_END_SECONDS = 60;
+  private static final Duration LONGEST_END = Duration.ofMinutes(1);
   private static final long LONGEST_TERMINATION_SECONDS = 5;
 
   private final Process process;
@@ -45,8 +45,7 @@ public final class ChildProcess implements Closeable {
 
   /** Returns the start of a command: a JVM with the given class path. */
   public static List<String> java(String classPath) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath);
+    return List.of(Processes.java(), "-cp", classPath);
   }
 
   /** Returns the answer that reports a failure. */
@@ -122,11 +121,7 @@ public final class ChildProcess implements Closeable {
 
   /** Stops the process with SIGSTOP. */
   public void pause() throws IOException {
-    Process kill =
-        new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()).inheritIO().start();
-    if (kill.onExit().join().exitValue() != 0) {
-      throw new IOException("SIGSTOP could not be sent to process " + process.pid());
-    }
+    Processes.signal(process, "STOP");
   }
 
   /**
@@ -152,8 +147,7 @@ public final class ChildProcess implements Closeable {
   @Override
   public void close() throws IOException {
     try {
-      in.close();
-      if (!process.waitFor(LONGEST_END_SECONDS, TimeUnit.SECONDS)) {
+      if (!Processes.stopsAtEndOfInput(process, LONGEST_END)) {
         process.destroyForcibly();
         throw new IOException("A child process did not exit in time, and was killed.");
       }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.torture.cluster;
 
+import io.github.skywalker.examples.service.process.Processes;
 import io.github.skywalker.examples.torture.node.MasterReport;
 import io.github.skywalker.examples.torture.node.NodeOutput;
 import java.io.IOException;
@@ -48,7 +49,8 @@ public final class Cluster {
   public final Proxy proxy;
   public final Incidents incidents;
 
-  public Cluster(RunSettings settings, Addresses addresses, Service service, Results results) {
+  public Cluster(RunSettings settings, Addresses addresses, Service service, Results results)
+      throws IOException {
     this.settings = settings;
     this.results = results;
     this.service = service;
@@ -182,7 +184,7 @@ public final class Cluster {
   /** Returns the first words of the command for any JVM that runs the service. */
   public static List<String> java(RunSettings settings) {
     return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Processes.java(),
         "-Xmx" + settings.service().heapMebibytes() + "m",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
@@ -299,7 +301,7 @@ public final class Cluster {
    * nothing.
    *
    * @param keepData whether to keep the data of the nodes in the directory of the run
-   * @throws IOException if a disk could not be unmounted; the message names it
+   * @throws IOException if a disk could not be unmounted, or the proxy has failed
    */
   public synchronized void end(boolean keepData) throws IOException {
     ended = true;
@@ -312,8 +314,12 @@ public final class Cluster {
       Thread.currentThread().interrupt();
     }
     service.close();
-    proxy.close();
     List<String> failures = new ArrayList<>();
+    try {
+      proxy.close();
+    } catch (IOException failed) {
+      failures.add(String.valueOf(failed.getMessage()));
+    }
     for (Map.Entry<Integer, MemoryDisk> each : disks.entrySet()) {
       try {
         if (keepData) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.torture.cluster;
 
+import io.github.skywalker.examples.service.process.SystemCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;

@@ -2,11 +2,13 @@ package io.github.skywalker.examples.torture.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.examples.service.process.Processes;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -178,12 +180,7 @@ public final class NodeProcess {
     if (process.isAlive()) {
       request = Exit.Request.STOP;
     }
-    try {
-      process.getOutputStream().close();
-    } catch (IOException disconnected) {
-      // The process has exited already.
-    }
-    if (process.waitFor(millis, TimeUnit.MILLISECONDS)) {
+    if (Processes.stopsAtEndOfInput(process, Duration.ofMillis(millis))) {
       return true;
     }
     kill();
@@ -197,15 +194,7 @@ public final class NodeProcess {
    * @param name STOP, CONT or QUIT
    */
   public void signal(String name) throws IOException {
-    try {
-      if (process.isAlive()) {
-        SystemCommand.run("kill", "-" + name, Long.toString(process.pid()));
-      }
-    } catch (IOException failure) {
-      if (process.toHandle().isAlive()) {
-        throw failure;
-      }
-    }
+    Processes.signal(process, name);
   }
 
   @Override

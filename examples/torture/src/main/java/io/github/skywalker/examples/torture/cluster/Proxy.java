@@ -1,20 +1,12 @@
 package io.github.skywalker.examples.torture.cluster;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.github.skywalker.examples.service.relay.Link;
+import io.github.skywalker.examples.service.relay.Pipe;
+import io.github.skywalker.examples.service.relay.Relay;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
@@ -25,22 +17,20 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A proxy between all nodes. Every connection from one node to another passes through it, and is
- * disturbed as the {@link Disturbance} between the two nodes defines. Runs on a single thread.
+ * disturbed as the {@link Disturbance} between the two nodes defines.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a closed channel is harmless
-public final class Proxy implements AutoCloseable {
+public final class Proxy implements Closeable {
+
+  private static final int MILLION = 1_000_000;
+  private static final int MAX_WAITING_BYTES = 1 << 20;
 
   /** A direction of the network: from one node to another. */
-  record Pair(int from, int to) {}
+  private record Pair(int from, int to) {}
 
   private final Addresses addresses;
-  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-  private final Map<Pair, Disturbance> disturbances = new ConcurrentHashMap<>();
+  private final Relay relay = new Relay();
+  private final Map<Pair, DisturbedLink> links = new ConcurrentHashMap<>();
   private final Set<Integer> nodes = new HashSet<>();
-
-  /** Thread: the event loop of the proxy. */
-  private final Set<Pipe> pipes = new HashSet<>();
-
   private final Random random;
 
   /** This counter and the next two count the disturbed pieces; see {@link Disturbance}. */
@@ -49,7 +39,7 @@ public final class Proxy implements AutoCloseable {
   public final LongAdder repeated = new LongAdder();
   public final LongAdder cut = new LongAdder();
 
-  Proxy(Addresses addresses, long seed) {
+  Proxy(Addresses addresses, long seed) throws IOException {
     this.addresses = addresses;
     this.random = new Random(seed);
   }
@@ -57,107 +47,86 @@ public final class Proxy implements AutoCloseable {
   /** Listens for connections between a new node and all earlier ones. */
   void add(int node) throws IOException {
     for (int other : nodes) {
-      listen(new Pair(node, other));
-      listen(new Pair(other, node));
+      listen(node, other);
+      listen(other, node);
     }
     nodes.add(node);
   }
 
-  private void listen(Pair pair) throws IOException {
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childOption(ChannelOption.AUTO_READ, false)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel accepted) {
-                    join(accepted, pair);
-                  }
-                })
-            .bind(addresses.proxy(pair.from(), pair.to()))
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new IOException(
-          "The proxy cannot listen on " + addresses.proxy(pair.from(), pair.to()), bound.cause());
-    }
+  private void listen(int from, int to) throws IOException {
+    relay.forward(addresses.proxy(from, to), addresses.node(to), link(from, to), link(to, from));
   }
 
-  private void join(Channel accepted, Pair pair) {
-    new Bootstrap()
-        .group(loop)
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.AUTO_READ, false)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .handler(new ChannelInboundHandlerAdapter())
-        .connect(addresses.node(pair.to()))
-        .addListener(
-            (ChannelFutureListener)
-                connected -> {
-                  if (connected.isSuccess()) {
-                    pipe(accepted, connected.channel(), pair);
-                    pipe(connected.channel(), accepted, new Pair(pair.to(), pair.from()));
-                  } else {
-                    accepted.close();
-                  }
-                });
-  }
-
-  private void pipe(Channel from, Channel to, Pair pair) {
-    Pipe pipe = new Pipe(this, pair, from, to, random);
-    pipes.add(pipe);
-    from.pipeline().addLast(pipe);
-    // The pipe must continue when the channel that it writes to accepts more bytes.
-    to.pipeline()
-        .addLast(
-            new ChannelInboundHandlerAdapter() {
-              @Override
-              public void channelWritabilityChanged(ChannelHandlerContext context) {
-                pipe.pump();
-                context.fireChannelWritabilityChanged();
-              }
-            });
-    from.config().setAutoRead(true);
-    if (!from.isActive()) {
-      pipe.end();
-    }
-  }
-
-  Disturbance disturbance(Pair pair) {
-    return disturbances.getOrDefault(pair, Disturbance.CLEAR);
-  }
-
-  void ended(Pipe pipe) {
-    pipes.remove(pipe);
+  private DisturbedLink link(int from, int to) {
+    return links.computeIfAbsent(new Pair(from, to), first -> new DisturbedLink());
   }
 
   /** Sets how messages from one node to another are disturbed. */
   public void set(int from, int to, Disturbance disturbance) {
-    disturbances.put(new Pair(from, to), disturbance);
-    pumpAll();
+    link(from, to).disturbance = disturbance;
   }
 
   /** Ends all disturbances. */
   public void clear() {
-    disturbances.clear();
-    pumpAll();
+    links.values().forEach(link -> link.disturbance = Disturbance.CLEAR);
   }
 
   /** Closes every connection in one direction, and discards the bytes in transit. */
   public void reset(int from, int to) {
-    Pair pair = new Pair(from, to);
-    loop.execute(
-        () -> Set.copyOf(pipes).stream().filter(pipe -> pipe.is(pair)).forEach(Pipe::reset));
-  }
-
-  private void pumpAll() {
-    loop.execute(() -> Set.copyOf(pipes).forEach(Pipe::pump));
+    try {
+      relay.reset(link(from, to));
+    } catch (IOException notClosed) {
+      throw new UncheckedIOException(notClosed);
+    }
   }
 
   @Override
-  public void close() {
-    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  public void close() throws IOException {
+    relay.close();
+  }
+
+  private final class DisturbedLink implements Link {
+    private volatile Disturbance disturbance = Disturbance.CLEAR;
+
+    @Override
+    public long delayNanos() {
+      Disturbance present = disturbance;
+      int jitter = present.jitterMillis() > 0 ? random.nextInt(present.jitterMillis()) : 0;
+      return TimeUnit.MILLISECONDS.toNanos((long) present.delayMillis() + jitter);
+    }
+
+    @Override
+    public boolean isBlocked() {
+      return disturbance.blocked();
+    }
+
+    @Override
+    public long maxWaitingBytes() {
+      return MAX_WAITING_BYTES;
+    }
+
+    @Override
+    public void pass(byte[] piece, Pipe pipe) {
+      Disturbance present = disturbance;
+      if (happens(present.corrupt())) {
+        piece[random.nextInt(piece.length)] ^= (byte) (1 << random.nextInt(8));
+        corrupted.increment();
+      }
+      if (happens(present.repeat())) {
+        pipe.send(piece);
+        repeated.increment();
+      }
+      if (happens(present.cut())) {
+        pipe.send(Arrays.copyOf(piece, random.nextInt(piece.length)));
+        pipe.cut();
+        cut.increment();
+      } else {
+        pipe.send(piece);
+      }
+    }
+
+    private boolean happens(int inAMillion) {
+      return inAMillion > 0 && random.nextInt(MILLION) < inAMillion;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.torture.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.skywalker.examples.service.process.SystemCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.service.journey;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.service.process.SystemCommand;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
@@ -9,7 +10,6 @@ import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.SystemCommand;
 import io.github.skywalker.examples.torture.service.Replicas;
 import io.github.skywalker.examples.torture.service.ServerJar;
 import io.github.skywalker.examples.torture.service.ServerService;

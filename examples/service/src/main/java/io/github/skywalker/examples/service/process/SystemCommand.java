@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.torture.cluster;
+package io.github.skywalker.examples.service.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

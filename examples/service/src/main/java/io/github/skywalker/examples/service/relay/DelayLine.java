@@ -1,25 +1,18 @@
-package io.github.skywalker.examples.benchmark.sites;
+package io.github.skywalker.examples.service.relay;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * Holds the bytes of all pipes of a {@link Relay} for a fixed time, and then writes them. All bytes
- * have the same delay, so one queue keeps them in the order in which they are due.
- */
+/** Holds the bytes of all pipes of a {@link Relay} until they are due, and then writes them. */
 final class DelayLine {
-
-  /** The time after which a full socket is written again. */
-  private static final long RETRY_NANOS = 100_000;
 
   private record Chunk(Pipe pipe, ByteBuffer bytes, long dueNanos) {}
 
@@ -27,31 +20,22 @@ final class DelayLine {
   private final Condition changed = lock.newCondition();
 
   /** Guarded by {@code lock}. */
-  private final Queue<Chunk> chunks = new ArrayDeque<>();
+  private final Queue<Chunk> chunks =
+      new PriorityQueue<>((one, other) -> Long.signum(one.dueNanos() - other.dueNanos()));
 
   /** Guarded by {@code lock}. */
   private boolean stopped;
 
-  private volatile long delayNanos;
-
   /** The pipes with bytes that are due. Thread: the writer. */
   private final Set<Pipe> unwritten = new LinkedHashSet<>();
 
-  DelayLine(Duration delay) {
-    this.delayNanos = delay.toNanos();
-  }
-
-  /** Changes the delay of later bytes. They never pass earlier ones. Thread: any. */
-  void setDelay(Duration delay) {
-    delayNanos = delay.toNanos();
-  }
-
   /** Starts the delay of some bytes. An empty buffer ends the pipe. Thread: any. */
-  void add(Pipe pipe, ByteBuffer bytes) {
+  void add(Pipe pipe, ByteBuffer bytes, long dueNanos) {
     lock.lock();
     try {
-      chunks.add(new Chunk(pipe, bytes, System.nanoTime() + delayNanos));
-      if (chunks.size() == 1) {
+      boolean isFirst = chunks.isEmpty() || dueNanos - chunks.element().dueNanos() < 0;
+      chunks.add(new Chunk(pipe, bytes, dueNanos));
+      if (isFirst) {
         changed.signal();
       }
     } finally {
@@ -91,7 +75,10 @@ final class DelayLine {
   private boolean awaitDueChunks() throws InterruptedException {
     lock.lock();
     try {
-      long untilRetry = unwritten.isEmpty() ? Long.MAX_VALUE : RETRY_NANOS;
+      long untilRetry = Long.MAX_VALUE;
+      for (Pipe pipe : unwritten) {
+        untilRetry = Math.min(untilRetry, pipe.retryNanos());
+      }
       while (!stopped && untilRetry > 0 && nanosUntilDue() > 0) {
         long wait = Math.min(untilRetry, nanosUntilDue());
         untilRetry -= wait - changed.awaitNanos(wait);
