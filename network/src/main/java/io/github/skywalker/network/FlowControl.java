@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds flow control to a network, for real and simulated nodes alike. Probes show whether earlier
  * messages are still queued, so that the protocol does not repeat them. Receipts limit the bulk
- * data on its way, so that heartbeats do not wait behind it. Messages to a peer of a version
- * without flow control pass unchanged. A {@link SilenceWatch} replaces connections that carry
- * nothing.
+ * data on its way, so that heartbeats do not wait behind it. A {@link SilenceWatch} replaces
+ * connections that carry nothing.
  *
  * <p>Thread: any.
  */
@@ -124,15 +123,9 @@ public final class FlowControl implements Network, Flow {
 
   @Override
   public void sendFirst(int node, Envelope message) {
-    boolean introduces = message.hasHeartbeat() || message.hasGrant();
-    network.sendFirst(node, introduces ? withAbilities(message) : message);
-  }
-
-  private static Envelope withAbilities(Envelope message) {
-    return message.toBuilder()
-        .setKnowsFlowControl(true)
-        .setWatchesSilence(message.hasHeartbeat())
-        .build();
+    boolean isFlagged = message.hasHeartbeat(); // For nodes of 0.7.0.
+    network.sendFirst(
+        node, isFlagged ? message.toBuilder().setWatchesSilence(true).build() : message);
   }
 
   @Override

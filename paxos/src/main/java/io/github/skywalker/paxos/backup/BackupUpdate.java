@@ -48,7 +48,7 @@ final class BackupUpdate implements Closeable {
     if (!old.clusterName().equals(source.clusterName()) || old.isManaged() != source.isManaged()) {
       throw refusal("it is from another cluster, with the name \"" + old.clusterName() + '"');
     }
-    deleteStaging();
+    DurableFiles.deleteTreeIfExists(disk, staging);
     deleteAllExcept(old);
     return staging;
   }
@@ -171,16 +171,10 @@ final class BackupUpdate implements Closeable {
             + ". Name an empty or a new directory.");
   }
 
-  private void deleteStaging() throws IOException {
-    if (disk.exists(staging)) {
-      DurableFiles.deleteTree(disk, staging);
-    }
-  }
-
   @Override
   public void close() throws IOException {
     try (lock) {
-      deleteStaging();
+      DurableFiles.deleteTreeIfExists(disk, staging);
       disk.delete(directory.resolve(NodeDirectory.LOCK));
     }
   }

@@ -68,10 +68,8 @@ public final class SimulatedNode {
    * The sizes of the queues of one group.
    *
    * @param heldBytes the approximate memory of the decided values that are not applied
-   * @param unappliedBytes the size of all decided values that are not applied, in memory or not
    */
-  public record Waiting(
-      int proposals, long proposalBytes, int reads, long heldBytes, long unappliedBytes) {}
+  public record Waiting(int proposals, long proposalBytes, int reads, long heldBytes) {}
 
   /** The bytes in one {@link SpillStore}. */
   public record Spill(long heapBytes, long fileBytes) {
@@ -116,8 +114,7 @@ public final class SimulatedNode {
         proposals.pending(),
         proposals.pendingBytes(),
         open.reads().pending(),
-        open.applier().queue().heldBytes(),
-        open.applier().queue().unappliedBytes());
+        open.applier().queue().heldBytes());
   }
 
   /** Returns the bytes that all groups hold. */

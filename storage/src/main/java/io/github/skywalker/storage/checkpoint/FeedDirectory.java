@@ -51,9 +51,7 @@ public final class FeedDirectory {
   /** Returns the name of a new file. The first call deletes the files of earlier processes. */
   public synchronized Path newFile() throws IOException {
     if (created == 0) {
-      if (disk.exists(directory)) {
-        DurableFiles.deleteTree(disk, directory);
-      }
+      DurableFiles.deleteTreeIfExists(disk, directory);
       DurableFiles.createDirectories(disk, directory);
     }
     return directory.resolve(Long.toString(++created));

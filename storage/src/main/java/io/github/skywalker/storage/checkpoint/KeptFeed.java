@@ -93,8 +93,6 @@ public final class KeptFeed {
 
   /** Deletes the files, if there are any. */
   public void delete() throws IOException {
-    if (disk.exists(directory)) {
-      DurableFiles.deleteTree(disk, directory);
-    }
+    DurableFiles.deleteTreeIfExists(disk, directory);
   }
 }

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * their machines with the heartbeat. A machine is no longer new when a value for it was executed,
  * or when all these nodes have reported that they have it.
  *
- * <p>Nodes of earlier versions report no machines. They are assumed to lack the new machines.
- *
  * <p>Thread: any.
  */
 public final class NewMachines {

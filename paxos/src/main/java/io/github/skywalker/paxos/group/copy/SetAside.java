@@ -72,9 +72,7 @@ public final class SetAside {
       return; // A node without checkpoints keeps its data in memory only.
     }
     Path staged = parent.resolve(group + DurableFiles.TEMPORARY_SUFFIX);
-    if (disk.exists(staged)) {
-      DurableFiles.deleteTree(disk, staged);
-    }
+    DurableFiles.deleteTreeIfExists(disk, staged);
     SavedGroup saved = readable(checkpoints, group);
     NodeOptions options = resources.options();
     int segmentBytes = resources.world().segmentBytes(options);

@@ -71,9 +71,7 @@ public final class GroupCalls {
 
   /** Returns the history in which a consumer has got its position; 0 if it is unknown. */
   public static CompletableFuture<Long> historyOf(Group group, String consumer) {
-    return call(
-        group,
-        calls -> calls.read(ReadConsistency.LINEARIZABLE, () -> calls.feed.historyOf(consumer)));
+    return call(group, calls -> calls.read(() -> calls.feed.historyOf(consumer)));
   }
 
   /** Fails with {@link Status#CONFLICT} if a consumer belongs to another key of shards. */
@@ -82,7 +80,6 @@ public final class GroupCalls {
         group,
         calls ->
             calls.read(
-                ReadConsistency.LINEARIZABLE,
                 () -> {
                   calls.requireOwner(consumer, owner);
                   return true;
@@ -103,7 +100,7 @@ public final class GroupCalls {
 
   private CompletableFuture<FeedAnswer> serve(FeedCall call, long history) {
     return switch (call.getCallCase()) {
-      case STATUS -> read(ReadConsistency.LINEARIZABLE, () -> FeedCodec.write(feed.status()));
+      case STATUS -> read(() -> FeedCodec.write(feed.status()));
       case REGISTER -> register(checkName(call.getRegister()), history, call.getOwner());
       case COMMIT ->
           commit(
@@ -118,8 +115,8 @@ public final class GroupCalls {
     };
   }
 
-  private <T> CompletableFuture<T> read(ReadConsistency consistency, Supplier<T> function) {
-    return group.reads().libraryRead(consistency, ifActive(function)::get);
+  private <T> CompletableFuture<T> read(Supplier<T> function) {
+    return group.reads().libraryRead(ReadConsistency.LINEARIZABLE, ifActive(function)::get);
   }
 
   private <T> Supplier<T> ifActive(Supplier<T> function) {
@@ -162,12 +159,10 @@ public final class GroupCalls {
   }
 
   private CompletableFuture<FeedAnswer> register(String name, long history, long owner) {
-    return read(
-            ReadConsistency.LINEARIZABLE,
-            () ->
-                feed.consumer(name) != null
-                    && (history == 0 || feed.historyOf(name) != 0)
-                    && (owner == 0 || feed.ownerOf(name) != 0))
+    return read(() ->
+            feed.consumer(name) != null
+                && (history == 0 || feed.historyOf(name) != 0)
+                && (owner == 0 || feed.ownerOf(name) != 0))
         .thenCompose(
             exists -> {
               ConsumerPosition.Builder first =
@@ -205,7 +200,7 @@ public final class GroupCalls {
 
   /** A position from another history would delete events that nobody has read. */
   private CompletableFuture<FeedAnswer> trim(EventPosition upTo) {
-    return read(ReadConsistency.LINEARIZABLE, () -> probe(upTo))
+    return read(() -> probe(upTo))
         .thenCompose(
             found -> {
               if (found == EventCursor.Stop.HISTORY_CHANGED || found == EventCursor.Stop.AHEAD) {

@@ -31,10 +31,9 @@ public final class MessageCut {
    * cause, unless a recovery has lost it.
    *
    * @param behind the group whose copy is too old or missing; may be the catalog
-   * @param ahead the group whose copy has the effect
    * @param text names both groups and the cause, and does not depend on how far the copy is behind
    */
-  public record Conflict(int behind, int ahead, String text) {
+  public record Conflict(int behind, String text) {
     @Override
     public String toString() {
       return text;
@@ -152,7 +151,7 @@ public final class MessageCut {
         String.format(
             "the copy of %s lacks %s, on which the copy of %s depends",
             name(behind), need, name(ahead));
-    conflicts.add(new Conflict(behind, ahead, text));
+    conflicts.add(new Conflict(behind, text));
   }
 
   private String message(MessageRange range, long number) {

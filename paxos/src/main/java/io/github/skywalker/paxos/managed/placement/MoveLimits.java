@@ -6,9 +6,4 @@ package io.github.skywalker.paxos.managed.placement;
  * @param ordinary the limit for all moves except the repairs of tiny groups
  * @param total the limit for all moves; at least {@code ordinary}
  */
-public record MoveLimits(int ordinary, int total) {
-  /** Returns limits that give tiny groups no further places. */
-  public static MoveLimits of(int moves) {
-    return new MoveLimits(moves, moves);
-  }
-}
+public record MoveLimits(int ordinary, int total) {}

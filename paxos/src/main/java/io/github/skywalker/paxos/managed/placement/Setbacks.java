@@ -4,23 +4,6 @@ import java.util.function.BiPredicate;
 
 /** The moves that have not ended in time. Rule G8. */
 public interface Setbacks {
-  Setbacks NONE =
-      new Setbacks() {
-        @Override
-        public int timeoutsOf(int group) {
-          return 0;
-        }
-
-        @Override
-        public boolean avoids(int group, int node) {
-          return false;
-        }
-
-        @Override
-        public boolean hasTimedOut(int group, int node) {
-          return false;
-        }
-      };
 
   /** Returns the number of timeouts since the members of a group have last changed. */
   int timeoutsOf(int group);

@@ -162,8 +162,6 @@ record StagedState(Disk disk, Path directory) {
       disk.delete(mark());
       disk.syncDirectory(directory);
     }
-    if (disk.exists(directory)) {
-      DurableFiles.deleteTree(disk, directory);
-    }
+    DurableFiles.deleteTreeIfExists(disk, directory);
   }
 }

@@ -130,9 +130,7 @@ final class StateTrial {
   }
 
   private void deleteScratch() throws IOException {
-    if (disk.exists(state.scratch())) {
-      DurableFiles.deleteTree(disk, state.scratch());
-    }
+    DurableFiles.deleteTreeIfExists(disk, state.scratch());
   }
 
   /** Tries the state with the machines that a type creates for a group that never exists. */

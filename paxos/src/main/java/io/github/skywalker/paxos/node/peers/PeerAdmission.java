@@ -149,16 +149,13 @@ public final class PeerAdmission implements Admission {
   /** Returns the starts of this node, for a handshake with a peer. Thread: any. */
   @Override
   public StartRecord introduce(int toNode) {
-    int finalized = directory.finalizedFormat();
-    int format = directory.format();
+    int finalized = directory.finalizedFormat(); // First, so that it never exceeds the format.
     List<Long> starts = directory.starts();
     StartRecord.Builder record =
         StartRecord.newBuilder()
             .setNewestFormat(NodeDirectory.NEWEST_FORMAT)
-            .setFormat(format)
-            .setFinalized(format > 1 && finalized == format)
+            .setFormat(directory.format())
             .setFinalizedFormat(finalized)
-            .setMadeForFormat2(directory.madeForFormat() >= 2)
             .setMadeForFormat(directory.madeForFormat())
             .setId(directory.start())
             .setClusterId(cluster.id())

@@ -787,16 +787,6 @@ public final class Replica {
     return lease;
   }
 
-  /**
-   * Whether this node is master: the last master entry is of its present ballot, and its lease is
-   * live.
-   */
-  public boolean isMaster(long nowNanos) {
-    return proposer.isPrepared()
-        && state.masterBallot().equals(proposer.ballot())
-        && lease.leftNanos(nowNanos) > 0;
-  }
-
   /** The ballot in which this node is prepared, or {@link Ballot#ZERO}. */
   public Ballot prepared() {
     return haltReason == null && proposer.isPrepared() ? proposer.ballot() : Ballot.ZERO;

@@ -46,8 +46,7 @@ public final class Heartbeats {
   /**
    * The state of one group on the sender.
    *
-   * @param machines the ids of the group's machines; empty if it has only the usual one, or if the
-   *     sender is of an earlier version
+   * @param machines the ids of the group's machines; empty if it has only the usual one
    * @param founders a hash of the ids of the founding members; 0 if it is unknown
    * @param machinesStopped whether the machines have failed, hang or are outdated
    * @param storedUpTo the {@code chosenUpTo} that the sender would have after a crash; told only to

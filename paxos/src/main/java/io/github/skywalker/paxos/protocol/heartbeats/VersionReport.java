@@ -10,7 +10,7 @@ import io.github.skywalker.machine.MachineVersions;
  */
 public record VersionReport(MachineVersions supported, MachineVersions reached) {
 
-  /** The report for machines without versions, and of a node of version 0.3.0. */
+  /** The report for machines without versions. */
   public static final VersionReport NONE =
       new VersionReport(MachineVersions.NONE, MachineVersions.NONE);
 

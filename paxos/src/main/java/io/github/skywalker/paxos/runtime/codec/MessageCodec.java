@@ -222,8 +222,7 @@ public final class MessageCodec {
     public void forward(int from, Message.Forward message) {
       envelope.setForward(
           io.github.skywalker.proto.Forward.newBuilder()
-              .setEntries(write(Value.batch(message.entries())))
-              .setDirect(true));
+              .setEntries(write(Value.batch(message.entries()))));
     }
 
     @Override
@@ -282,8 +281,7 @@ public final class MessageCodec {
       envelope.setRead(
           io.github.skywalker.proto.Read.newBuilder()
               .setId(message.id())
-              .setMajority(message.majority())
-              .setDirect(true));
+              .setMajority(message.majority()));
     }
 
     @Override

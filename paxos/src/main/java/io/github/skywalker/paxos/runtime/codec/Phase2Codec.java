@@ -54,7 +54,7 @@ public final class Phase2Codec {
   private static FieldWriter write(Message.Accept message) {
     FieldWriter out = new FieldWriter(message.value().bytes());
     out.enclose(Accept.VALUE_FIELD_NUMBER, 0);
-    if (message.learners() != 0) { // Version 0.3.0 decodes only the layout without them quickly.
+    if (message.learners() != 0) {
       out.number(Accept.LEARNERS_FIELD_NUMBER, message.learners());
     }
     out.number(Accept.UP_TO_FIELD_NUMBER, message.upTo());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.managed.placement.MoveLimits;
+import io.github.skywalker.paxos.managed.placement.NoSetbacks;
 import io.github.skywalker.paxos.managed.placement.Placement;
-import io.github.skywalker.paxos.managed.placement.Setbacks;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogCopy;
@@ -75,8 +75,8 @@ final class CatalogImagesTest {
                   restored.groups(),
                   group -> true,
                   (node, group) -> true,
-                  Setbacks.NONE,
-                  MoveLimits.of(8))
+                  new NoSetbacks(),
+                  new MoveLimits(8, 8))
               .started(),
           count + " nodes");
     }

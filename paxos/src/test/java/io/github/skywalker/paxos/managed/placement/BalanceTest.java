@@ -117,8 +117,8 @@ final class BalanceTest {
             state.groups(),
             group -> true,
             (node, group) -> true,
-            Setbacks.NONE,
-            MoveLimits.of(maxMoves))
+            new NoSetbacks(),
+            new MoveLimits(maxMoves, maxMoves))
         .started();
   }
 

@@ -52,7 +52,7 @@ final class DangerOrderTest {
         groups.stream().map(CatalogGroup.Builder::build).toList(),
         group -> true,
         (node, group) -> true,
-        Setbacks.NONE,
+        new NoSetbacks(),
         limits);
   }
 
@@ -65,14 +65,14 @@ final class DangerOrderTest {
     int safe = add(0, 1, 4, 5).getId();
     int majority = add(0, 1, 2, 4).getId();
     int state = add(0, 1, 2, 3).getId();
-    assertEquals(List.of(state, majority, safe), startedGroups(MoveLimits.of(8)));
+    assertEquals(List.of(state, majority, safe), startedGroups(new MoveLimits(8, 8)));
   }
 
   @Test
   void theCatalogIsAsUrgentAsALastState() {
     int majority = add(0, 1, 2, 4).getId();
     add(0, 1, 4, 5).setId(Catalog.GROUP);
-    assertEquals(List.of(Catalog.GROUP, majority), startedGroups(MoveLimits.of(8)));
+    assertEquals(List.of(Catalog.GROUP, majority), startedGroups(new MoveLimits(8, 8)));
   }
 
   @Test
@@ -82,21 +82,21 @@ final class DangerOrderTest {
     add(LARGE, 3, 4, 6);
     add(LARGE, 4);
     add(LARGE, 6);
-    assertEquals(1, startedGroups(MoveLimits.of(1)).size());
+    assertEquals(1, startedGroups(new MoveLimits(1, 1)).size());
 
     add(LARGE, 1); // Its source is busy, and its target is the empty node 5.
-    assertEquals(List.of(), startedGroups(MoveLimits.of(1)));
+    assertEquals(List.of(), startedGroups(new MoveLimits(1, 1)));
   }
 
   @Test
   void aLastStateDisplacesTheLongCopyOfASafeGroupButNoOtherLastState() {
     CatalogMove safe = begin(add(LARGE, 1, 4, 5), 1, 6);
     begin(add(LARGE, 1), 1, 5);
-    assertEquals(List.of(), plan(MoveLimits.of(2)).displaced());
+    assertEquals(List.of(), plan(new MoveLimits(2, 2)).displaced());
 
     add(LARGE, 1);
     add(LARGE, 1);
-    assertEquals(List.of(safe), plan(MoveLimits.of(2)).displaced());
+    assertEquals(List.of(safe), plan(new MoveLimits(2, 2)).displaced());
   }
 
   @Test

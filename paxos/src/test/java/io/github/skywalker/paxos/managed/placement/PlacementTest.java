@@ -148,8 +148,8 @@ final class PlacementTest {
                   groups.values(),
                   group -> true,
                   (node, group) -> !silent.contains(node),
-                  Setbacks.NONE,
-                  MoveLimits.of(MAX_MOVES))
+                  new NoSetbacks(),
+                  new MoveLimits(MAX_MOVES, MAX_MOVES))
               .started();
       if (planned.isEmpty()) {
         return moves;

@@ -497,6 +497,8 @@ final class ScriptedCluster {
     Replica it = testNode.replica();
     long left = it.lease().leftNanos(now);
     String lease = left == Long.MAX_VALUE ? ", lease for ever" : ", lease " + left / MS + " ms";
+    boolean isMaster =
+        left > 0 && !it.prepared().isZero() && it.prepared().equals(it.state().masterBallot());
     long deadline = it.nextDeadline();
     tell(
         testNode.id
@@ -507,7 +509,7 @@ final class ScriptedCluster {
             + ", chosen "
             + it.chosenUpTo()
             + (left == 0 ? "" : lease)
-            + (it.isMaster(now) ? ", master" : "")
+            + (isMaster ? ", master" : "")
             + (deadline == Grants.NEVER
                 ? ""
                 : ", looks in " + Math.max(0, deadline - now) / MS + " ms"));

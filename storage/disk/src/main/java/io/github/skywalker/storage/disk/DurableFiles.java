@@ -30,6 +30,13 @@ public final class DurableFiles {
     disk.delete(directory);
   }
 
+  /** Like {@link #deleteTree}, but does nothing if the directory does not exist. */
+  public static void deleteTreeIfExists(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory)) {
+      deleteTree(disk, directory);
+    }
+  }
+
   /**
    * Creates a directory and its missing parents, and syncs their names.
    *

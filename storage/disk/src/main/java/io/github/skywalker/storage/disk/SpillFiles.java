@@ -112,9 +112,7 @@ public final class SpillFiles {
 
   private void deleteAll() {
     try {
-      if (disk.exists(directory)) {
-        DurableFiles.deleteTree(disk, directory);
-      }
+      DurableFiles.deleteTreeIfExists(disk, directory);
     } catch (IOException failed) {
       log.warn("The temporary files in {} cannot be deleted: {}", directory, failed.toString());
     }
