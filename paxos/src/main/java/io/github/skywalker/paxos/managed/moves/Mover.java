@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -110,6 +111,7 @@ public final class Mover {
         && isReady(row, group, now)
         && replica.leads()
         && view.allows(row, row.getMove())
+        && !awaitsInheritance(row.getMove())
         && hasMasterEntry(row.getMove(), replica)) {
       Goal goal = goals.get(row.getId());
       if (goal != null && needsSurvey(goal, row.getMove())) {
@@ -118,6 +120,15 @@ public final class Mover {
         change(row.getMove(), group, membership);
       }
     }
+  }
+
+  /** Whether the target still fetches the disputed state of a closing node with time. Rule H15. */
+  private boolean awaitsInheritance(CatalogMove move) {
+    CatalogNode from = view.catalog().node(move.getFrom());
+    return from != null
+        && from.getDeparture() == CatalogNode.Departure.LEAVING
+        && view.copy(move.getFrom(), move.getGroup()).condition() == StateCondition.IN_DISPUTE
+        && view.copy(move.getTo(), move.getGroup()).condition() == StateCondition.FAULTY;
   }
 
   /**
