@@ -175,7 +175,10 @@ final class OutcomeHandler implements Outcome.Handler {
 
   @Override
   public void ended(Outcome.Ended outcome) {
-    ProposeResult result = ProposeResult.of(outcome.status(), outcome.detail());
+    GroupView view = parts.view();
+    boolean lacksState = outcome.status() == Status.TIMEOUT && view.awaitsState();
+    String cause = lacksState ? "; this node does not vote: " + view.whyNotVoting() : "";
+    ProposeResult result = ProposeResult.of(outcome.status(), outcome.detail() + cause);
     applier.queue().inOrder(() -> parts.proposals().answer(outcome.caller(), result));
   }
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
+import java.util.concurrent.CompletionException;
+import io.github.skywalker.api.ProposeResult;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -162,6 +164,10 @@ class GroupImportTest extends ImportFixture {
     }
   }
 
+  private static void assertNamesImport(String error) {
+    assertTrue(error.contains("skywalker import-group"), error);
+  }
+
   @Test
   void aGroupServesNothingBeforeItHasItsState() throws IOException {
     Path state = state("export", "1000");
@@ -172,7 +178,14 @@ class GroupImportTest extends ImportFixture {
               new Dying(node, step -> step.getKind() == ImportStep.Kind.INSTALL), state);
       assertThrows(Killed.class, () -> killed.createGroup("a", TYPE, 3));
       int id = cluster.catalog(0).findGroup("a").join();
-      assertFalse(node.propose(id, new byte[1]).join().status() == Status.OK);
+      ProposeResult refused = node.propose(id, new byte[1]).join();
+      assertEquals(Status.CANCELLED, refused.status());
+      assertNamesImport(refused.detail());
+      assertNamesImport(
+          assertThrows(
+                  CompletionException.class,
+                  () -> node.query(id, new byte[0], ReadConsistency.LINEARIZABLE).join())
+              .toString());
       assertEquals(0, node.report(id).chosenUpTo());
       assertEquals(3, stagedStates().size());
       cluster.runningNodes().forEach(each -> assertTrue(each.health().isReady()));
@@ -198,6 +211,7 @@ class GroupImportTest extends ImportFixture {
     Node node = startStatics(2, 3);
     VirtualBed.pass(Duration.ofSeconds(5));
     assertFalse(node.health().isReady());
+    assertNamesImport(node.propose(0, new byte[1]).join().detail());
     assertTrue(node.health().toString().contains("import-group"), node.health().toString());
     assertFalse(node.propose(0, new byte[1]).join().status() == Status.OK);
     assertEquals(0, node.report(0).chosenUpTo());

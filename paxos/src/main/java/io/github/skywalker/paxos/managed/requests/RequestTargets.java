@@ -126,6 +126,9 @@ final class RequestTargets {
     boolean hasHalted =
         group != null && group.status().view().hasHalted() && hasHaltedOnMajority(row);
     String stopped = life == null ? null : hasHalted ? life.reason() : life.stopReason();
+    if (stopped == null && group != null && group.view().awaitsState()) {
+      stopped = group.view().whyNotVoting();
+    }
     String why =
         String.format(
             "node %s does not serve %s",
