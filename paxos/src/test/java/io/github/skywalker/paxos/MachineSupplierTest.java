@@ -321,6 +321,22 @@ final class MachineSupplierTest {
   }
 
   @Test
+  void theLogAlsoReplacesTheLastCheckpointBeforeACrash(@TempDir Path crashed) throws IOException {
+    try (Node node = startStatic(group -> group.machine(new Counter()))) {
+      node.ready().join();
+      write(node, 0, 5, 0);
+      checkpoint(node, 0);
+      TestCluster.copy(directory, crashed.resolve("node"));
+    }
+    directory = crashed.resolve("node");
+    isUnreadable = true;
+    try (Node node = startStatic(group -> group.machine(Counter::new))) {
+      Wait.seconds(30).until(() -> Files.exists(directory.resolve("groups/0/suspect")));
+      assertBuiltFromLog(node);
+    }
+  }
+
+  @Test
   void aStaticGroupWithAnObjectUsesItsLogAfterARestart() throws IOException {
     writeUnreadableCheckpoint();
     try (Node node = startStatic(group -> group.machine(new Counter()))) {

@@ -49,6 +49,9 @@ public final class CheckpointScheduler {
   /** The pause after a checkpoint has failed, before another one is taken out of turn. */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
+  /** The first pause while a checkpoint waits for one sync of the log. Later ones double. */
+  private static final long LEAST_POLL_NANOS = 1_000_000;
+
   /** The time for which a small checkpoint waits for others that can share its sync. */
   private static final long SHARING_NANOS = 5_000_000;
 
@@ -607,6 +610,8 @@ public final class CheckpointScheduler {
       succeeded(waiting, image.instance());
       return;
     }
+    boolean mayWait =
+        !spaceNeeded && !shortensLog && !replica.onlyLearns() && replica.disagreement() == null;
     NewMachines.Completion marks = newMachines.completion(kept, disk);
     NewMachines.Completion completion =
         directory -> {
@@ -624,10 +629,9 @@ public final class CheckpointScheduler {
                     checks.begin(
                         image, () -> isWanted(image.instance()), cleaner::isDiskNearlyFull);
                 Runnable write = () -> write(image, capture, completion, pending, began, waiting);
-                if (life.get().keepsLog() && !spaceNeeded) {
+                if ((mayWait || keepsLog()) && hint.storedUpTo() < image.instance()) {
                   hint.writeSoon();
-                  loop.execute(
-                      () -> afterHint(image.instance(), clock.nanos() + PAUSE_NANOS, write));
+                  loop.execute(() -> afterHint(image.instance(), clock.nanos(), write));
                 } else {
                   write.run();
                 }
@@ -640,21 +644,28 @@ public final class CheckpointScheduler {
             });
   }
 
+  /** Whether a dispute or a wait needs the log, and the disk allows that. Thread: any. */
+  private boolean keepsLog() {
+    return life.get().keepsLog() && !spaceNeeded;
+  }
+
   /**
    * Waits until the log shows that an instance is chosen. A start deletes the whole log below a
-   * checkpoint that is ahead of the hint, and a dispute or a wait needs that log. The deadline is
-   * for a replica that writes no hint, and for a log without space; a slow disk may take any time.
-   * Rules H8, K7.
+   * checkpoint that is ahead of the hint. A dispute or a wait needs that log, and so does a machine
+   * that cannot load the checkpoint. The deadline is for a replica that writes no hint, and for a
+   * log without space; a slow disk may take any time. Rules C27, H8, K7.
    */
-  private void afterHint(long instance, long deadline, Runnable then) {
+  private void afterHint(long instance, long began, Runnable then) {
+    long waited = clock.nanos() - began;
     boolean givesUp =
-        clock.nanos() - deadline >= 0 && (!hint.isWriting() || cleaner.isShortOfSpace());
+        cleaner.isShortOfSpace()
+            ? waited >= PAUSE_NANOS || !keepsLog()
+            : waited >= PAUSE_NANOS && !hint.isWriting();
     if (closed || hint.storedUpTo() >= instance || givesUp) {
       then.run();
     } else {
-      loop.at(
-          clock.nanos() + options.retryPeriod().toNanos(),
-          () -> afterHint(instance, deadline, then));
+      long pause = Math.min(LEAST_POLL_NANOS + waited, options.retryPeriod().toNanos());
+      loop.at(clock.nanos() + pause, () -> afterHint(instance, began, then));
     }
   }
 
@@ -715,7 +726,7 @@ public final class CheckpointScheduler {
    * an older one is useless.
    */
   private void tidy() {
-    boolean keepsLog = life.get().keepsLog() && !spaceNeeded;
+    boolean keepsLog = keepsLog();
     long oldest = keepsLog ? Iterables.getLast(kept.instances(), 0L) : 0;
     int count = spaceNeeded || (shortensLog && !keepsLog) ? 1 : options.keptCheckpoints();
     try {

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group.checkpoint;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -168,9 +170,9 @@ final class CheckpointSchedulerTest {
     }
   }
 
-  /** A hint that the test stores. */
+  /** A hint that is on disk, unless the test lowers it. */
   private static final class SlowHint implements LogHint {
-    long storedUpTo;
+    long storedUpTo = Long.MAX_VALUE;
     boolean isWriting;
 
     @Override
@@ -194,15 +196,17 @@ final class CheckpointSchedulerTest {
     }
   }
 
-  @Test
-  void aCheckpointInADisputeWaitsForItsHintWhileASlowDiskWritesIt() throws IOException {
-    dispute = DisputeState.UNKNOWN;
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCheckpointWaitsForItsHintWhileASlowDiskWritesIt(boolean isInDispute) throws IOException {
+    dispute = isInDispute ? DisputeState.UNKNOWN : DisputeState.NONE;
     create(GroupOptions.builder(GROUP), 1);
+    hint.storedUpTo = 0;
     var taken = scheduler.take();
     apply();
 
     pass(60);
-    assertEquals(List.of(), kept.instances(), "a start would delete the log of the dispute");
+    assertEquals(List.of(), kept.instances(), "a start would delete the log");
 
     hint.storedUpTo = 1;
     pass(1);
