@@ -153,6 +153,7 @@ public final class Group {
             applier,
             () -> resources.loops().ofQueries(id),
             advance, // The node watches only the groups with news.
+            replica::awaitsState,
             this::step);
     this.checkpointing =
         kept == null

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,7 @@ public final class GroupReads {
   private final GroupContext context;
   private final Clock clock;
   private final Applier applier;
+  private final BooleanSupplier awaitsState;
   private final Consumer<Event> step;
   private final Quota places;
   private final SpillStore results;
@@ -182,8 +184,10 @@ public final class GroupReads {
       Applier applier,
       Supplier<Executor> queryLane,
       Runnable onSlowRead,
+      BooleanSupplier awaitsState,
       Consumer<Event> step) {
     this.onSlowRead = onSlowRead;
+    this.awaitsState = awaitsState;
     this.queryLane = queryLane;
     this.results = results;
     this.context = context;
@@ -336,6 +340,8 @@ public final class GroupReads {
     sweepLater();
     if (suspension != null && (batch.hasFunctions || groupEnd == null)) {
       fail(batch, suspension);
+    } else if (batch.consistency == ReadConsistency.LOCAL && awaitsState.getAsBoolean()) {
+      fail(batch, () -> failure(Status.UNAVAILABLE, GroupView.AWAITS_STATE)); // Rule G30.
     } else if (batch.consistency == ReadConsistency.LOCAL && !isClosed) {
       batch.indexFound(localIndex);
     } else if (groupEnd != null) {
@@ -409,13 +415,17 @@ public final class GroupReads {
             .filter(read -> read.failure == null && read.deadlineNanos - now <= 0)
             .toList();
     for (PendingRead read : late) {
+      String cause =
+          awaitsState.getAsBoolean()
+              ? GroupView.AWAITS_STATE
+              : "the read index was not found in time. The group does not take part yet on this"
+                  + " node, or no majority has answered";
       read.failure =
           failure(
               Status.TIMEOUT,
               batch.awaitsMachines
                   ? "the machines have not applied the read index in time"
-                  : "the read index was not found in time. The group does not take part yet on this"
-                      + " node, or no majority has answered");
+                  : cause);
     }
     return late;
   }

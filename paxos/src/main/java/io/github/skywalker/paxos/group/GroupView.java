@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class GroupView {
+  static final String AWAITS_STATE =
+      "it waits for the state with which the group begins. If no import of that state runs or has"
+          + " succeeded, run it with \"skywalker import-group\" or GroupImport";
+
   private final Phase phase;
   private final Membership founding;
   private final int foundersHash;
@@ -291,8 +295,7 @@ public final class GroupView {
     if (haltReason != null || participation() == Participation.VOTES) {
       return haltReason;
     } else if (awaitsState) {
-      return "it waits for the state with which the group begins. If no import of that state"
-          + " runs or has succeeded, run it with \"skywalker import-group\" or GroupImport";
+      return AWAITS_STATE;
     }
     return disagreement != null
         ? disagreement

@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.backup;
 
-import java.util.concurrent.CompletionException;
-import io.github.skywalker.api.ProposeResult;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +11,7 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.ManagedCluster;
@@ -30,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -168,6 +169,13 @@ class GroupImportTest extends ImportFixture {
     assertTrue(error.contains("skywalker import-group"), error);
   }
 
+  private static void assertQueriesNameImport(Node node, int group) {
+    for (ReadConsistency consistency : ReadConsistency.values()) {
+      CompletableFuture<byte[]> answer = node.query(group, new byte[0], consistency);
+      assertNamesImport(assertThrows(CompletionException.class, answer::join).toString());
+    }
+  }
+
   @Test
   void aGroupServesNothingBeforeItHasItsState() throws IOException {
     Path state = state("export", "1000");
@@ -181,11 +189,7 @@ class GroupImportTest extends ImportFixture {
       ProposeResult refused = node.propose(id, new byte[1]).join();
       assertEquals(Status.CANCELLED, refused.status());
       assertNamesImport(refused.detail());
-      assertNamesImport(
-          assertThrows(
-                  CompletionException.class,
-                  () -> node.query(id, new byte[0], ReadConsistency.LINEARIZABLE).join())
-              .toString());
+      assertQueriesNameImport(node, id);
       assertEquals(0, node.report(id).chosenUpTo());
       assertEquals(3, stagedStates().size());
       cluster.runningNodes().forEach(each -> assertTrue(each.health().isReady()));
@@ -212,6 +216,7 @@ class GroupImportTest extends ImportFixture {
     VirtualBed.pass(Duration.ofSeconds(5));
     assertFalse(node.health().isReady());
     assertNamesImport(node.propose(0, new byte[1]).join().detail());
+    assertQueriesNameImport(node, 0);
     assertTrue(node.health().toString().contains("import-group"), node.health().toString());
     assertFalse(node.propose(0, new byte[1]).join().status() == Status.OK);
     assertEquals(0, node.report(0).chosenUpTo());

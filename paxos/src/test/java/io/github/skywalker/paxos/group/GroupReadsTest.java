@@ -108,6 +108,7 @@ class GroupReadsTest {
           applier,
           () -> queryTasks::add,
           () -> {},
+          () -> false,
           steps::add);
 
   private CompletableFuture<String> askCaptured(List<String> calls) {
