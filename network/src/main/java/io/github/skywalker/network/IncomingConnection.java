@@ -139,6 +139,7 @@ final class IncomingConnection extends Connection {
             .setMaxValueBytes(clients.maxValueBytes())
             .setNamesNodes(hello.getClient())
             .setTakesRuns(hello.getClient())
+            .setTakesQueryRuns(hello.getClient())
             .setRelays(hello.getClient())
             .setKeepsAlive(hello.getClient())
             .setReadsQuotations(hello.getClient())

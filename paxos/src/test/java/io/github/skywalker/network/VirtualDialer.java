@@ -110,6 +110,7 @@ public final class VirtualDialer implements ClientTransport {
               .setNamesNodes(true)
               .setKeepsAlive(true)
               .setTakesRuns(true)
+              .setTakesQueryRuns(true)
               .setRelays(true)
               .build();
       tell(() -> listener.opened(answer));

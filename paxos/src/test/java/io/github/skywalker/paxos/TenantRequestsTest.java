@@ -168,6 +168,7 @@ final class TenantRequestsTest {
       case PROPOSE, PROPOSE_IN_VERSION, CANCEL ->
           toGroup(request.setSequence(1).setValue(value), Expected.DENIAL);
       case PROPOSE_RUN -> toGroup(request.setSequence(1).addValues(value), Expected.DENIAL);
+      case QUERY_RUN -> toGroup(request.addValues(value).addValues(value), Expected.DENIAL);
       case PROBE -> toGroup(request.setSequence(-1), Expected.NOTHING);
       case NODES -> toGroup(request, Expected.NOTHING);
       case NO_KIND, UNRECOGNIZED, LIST_NODES -> toGroup(request, Expected.REFUSAL);

@@ -100,11 +100,20 @@ final class Attempts<T> {
     this.waitingSince = now;
   }
 
+  /** Returns the attempts of one query in a run, which has had no probe and no failure. */
+  Attempts<T> ofPart(int index) {
+    Attempts<T> part = new Attempts<>(shared, group, preferred, waitingSince);
+    part.node = node;
+    part.id = id + index;
+    part.progressed(progressAt);
+    return part;
+  }
+
   /** Begins an attempt, unless one is in progress. Returns false if none can begin now. */
   boolean begin(long now) {
     if (node == null && now - pausedUntil >= 0) {
       node = shared.destinations.pick(group, preferred.get(group), failed);
-      id = shared.random.nextLong();
+      id = Runs.firstId(shared.random.nextLong());
       progressed(now);
       waitingSince = failures == 0 ? now : waitingSince;
     }
@@ -217,7 +226,7 @@ final class Attempts<T> {
    * @param timeoutNanos the timeout of the oldest request
    */
   boolean endIfSilent(long session, long timeoutNanos, long now) {
-    if (node == null || now - silentSince < silenceNanos()) {
+    if (node == null || !isSilent(now)) {
       return false;
     }
     if (confirmations > 0 && !isComputed && now - progressAt > timeoutNanos / 2) {
@@ -247,6 +256,11 @@ final class Attempts<T> {
             .setSession(session)
             .setSequence(PROBE_SEQUENCE));
     return false;
+  }
+
+  /** Whether the node is due for a probe. */
+  boolean isSilent(long now) {
+    return node != null && now - silentSince >= silenceNanos();
   }
 
   /** Returns the time after which the node gets a probe, or counts as silent. */

@@ -3,12 +3,16 @@ package io.github.skywalker.network.requests;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * A request that needs no session, and has one answer. A query becomes a message only at a socket,
- * or for a refusal.
+ * A request that needs no session and has one answer, or a run of queries; see {@link Runs}. A
+ * query becomes a message only at a socket, or for a refusal.
  *
- * @param id is equal in all repetitions of the request
+ * @param kind that of each single request
+ * @param attempt that of the first request. The others have the next numbers.
+ * @param id is equal in all repetitions of the first request. The others have the next numbers.
  * @param consistency the name of a {@code ReadConsistency}, unless the sender is faulty
  * @param zone the zone near which the request should be served; empty if it goes to the master
  */
@@ -18,40 +22,88 @@ public record CallRequest(
     long attempt,
     long id,
     int machine,
-    ByteString value,
+    List<ByteString> values,
     String consistency,
     String zone) {
 
   public static CallRequest of(GroupRequest message) {
+    boolean isRun = Runs.isRun(message);
+    GroupRequest.Kind inRun =
+        message.getNamesMachine() ? GroupRequest.Kind.QUERY_MACHINE : GroupRequest.Kind.QUERY;
     return new CallRequest(
         GroupKey.of(message),
-        message.getKind(),
+        isRun ? inRun : message.getKind(),
         message.getAttempt(),
         message.getSession(),
         message.getMachine(),
-        message.getValue(),
+        isRun ? message.getValuesList() : List.of(message.getValue()),
         message.getConsistency(),
         message.getZone());
   }
 
-  /** Whether the value is a question for a machine, and no call of the library. */
+  /** Whether the values are questions for a machine, and no call of the library. */
   public boolean isQuery() {
+    return isQuery(kind);
+  }
+
+  static boolean isQuery(GroupRequest.Kind kind) {
     return kind == GroupRequest.Kind.QUERY || kind == GroupRequest.Kind.QUERY_MACHINE;
   }
 
-  /** Returns the result that precedes the answer. */
-  public SessionReply done() {
+  /** Returns the number of single requests that this one stands for. */
+  public int count() {
+    return values.size();
+  }
+
+  /** Returns one of the single requests. */
+  public CallRequest single(int index) {
+    List<ByteString> value = List.of(values.get(index));
+    return new CallRequest(
+        group, kind, attempt + index, id + index, machine, value, consistency, zone);
+  }
+
+  /** Returns the single requests that this one stands for. */
+  public List<CallRequest> divide() {
+    return IntStream.range(0, count()).mapToObj(this::single).toList();
+  }
+
+  /** Returns whether a value has more bytes than a limit. */
+  public boolean hasLargerValue(int maxBytes) {
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i).size() > maxBytes) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the result that precedes the answers to consecutive single requests. */
+  public SessionReply done(int first, int count) {
     return new SessionReply(
-        GroupReply.Kind.DONE, group.id(), attempt, id, 0, 1, 0, "", false, null);
+        GroupReply.Kind.DONE,
+        group.id(),
+        attempt + first,
+        id + first,
+        0,
+        count,
+        0,
+        "",
+        false,
+        null);
   }
 
   public GroupRequest message() {
-    return group
-        .request(kind)
+    GroupRequest.Builder message =
+        count() == 1
+            ? group.request(kind).setValue(values.get(0))
+            : group
+                .request(GroupRequest.Kind.QUERY_RUN)
+                .setNamesMachine(kind == GroupRequest.Kind.QUERY_MACHINE)
+                .addAllValues(values);
+    return message
         .setMachine(machine)
         .setAttempt(attempt)
         .setSession(id)
-        .setValue(value)
         .setZone(zone)
         .setConsistency(consistency)
         .build();

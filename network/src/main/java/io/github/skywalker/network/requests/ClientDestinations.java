@@ -280,7 +280,7 @@ public final class ClientDestinations implements Destinations<Address> {
     /** The limit of the node; 0 unless the connection is open, and the node is in the cluster. */
     private int maxValueBytes;
 
-    private boolean takesRuns;
+    private boolean takesQueryRuns;
 
     private final NodeSilence silence = new NodeSilence();
 
@@ -312,7 +312,7 @@ public final class ClientDestinations implements Destinations<Address> {
         return;
       }
       maxValueBytes = Math.max(1, answer.getMaxValueBytes());
-      takesRuns = answer.getTakesRuns();
+      takesQueryRuns = answer.getTakesQueryRuns();
       nodes.succeeded(node);
       named(answer.getCard().getNodesList());
       write();
@@ -357,7 +357,8 @@ public final class ClientDestinations implements Destinations<Address> {
       List<GroupRequest> sent = new ArrayList<>(all.size());
       List<GroupReply> refusals = new ArrayList<>();
       for (GroupRequest whole : all) {
-        for (GroupRequest request : Runs.fit(whole, takesRuns, maxValueBytes)) {
+        boolean isKnown = takesQueryRuns || !Runs.isOfQueries(whole);
+        for (GroupRequest request : Runs.fit(whole, isKnown, maxValueBytes)) {
           GroupReply refusal =
               Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
           var unused = refusal == null ? sent.add(request) : refusals.add(refusal);

@@ -90,6 +90,9 @@ final class Intake {
   /** The proposals for a task of the loop that has not begun; null if there is no such task. */
   private @Nullable List<Proposal> submitted;
 
+  /** Like {@link #submitted}, for queries. */
+  private @Nullable List<Query> asked;
+
   /**
    * Creates an open intake.
    *
@@ -179,6 +182,7 @@ final class Intake {
     if (submitted == null) {
       List<Proposal> batch = new ArrayList<>();
       submitted = batch;
+      asked = null;
       batch.add(proposal);
       loop.execute(() -> begin.accept(seal(batch)));
     } else {
@@ -186,18 +190,34 @@ final class Intake {
     }
   }
 
-  /** Like {@link #propose}, for a query that a task of the loop begins. */
-  synchronized @Nullable ProposeResult ask(GroupKey group, int bytes, Runnable task) {
+  /** Like {@link #propose}, for a query. It begins after the proposals that were passed before. */
+  synchronized @Nullable ProposeResult ask(Query query, long now, Consumer<List<Query>> onLoop) {
     if (closed != null) {
       return ProposeResult.of(Status.INVALID_NODE, closed);
     }
-    long now = clock.nanos();
-    Account account = accountOf(group, now);
-    ProposeResult refusal = take(group, account, account.queries, "queries to ", bytes, now);
-    if (refusal == null) {
-      loop.execute(task);
+    Account account = accountOf(query.group, now);
+    ProposeResult refusal =
+        take(query.group, account, account.queries, "queries to ", query.question.length, now);
+    if (refusal != null) {
+      return refusal;
     }
-    return refusal;
+    if (asked == null) {
+      List<Query> batch = new ArrayList<>();
+      asked = batch;
+      batch.add(query);
+      loop.execute(() -> onLoop.accept(sealQueries(batch)));
+    } else {
+      asked.add(query);
+    }
+    return null;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private synchronized List<Query> sealQueries(List<Query> batch) {
+    if (asked == batch) {
+      asked = null;
+    }
+    return batch;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -208,8 +228,9 @@ final class Intake {
     return batch;
   }
 
-  /** Lets later proposals go to a new task. */
+  /** Lets later requests go to a new task. */
   synchronized void seal() {
+    asked = null;
     submitted = null;
   }
 
@@ -241,10 +262,11 @@ final class Intake {
     return account.waiters;
   }
 
-  /** Like {@link #release}, for a query. */
-  synchronized @Nullable RoomWaiters releaseQuery(GroupKey group, int bytes, boolean hasSucceeded) {
+  /** Like {@link #release}, for queries. */
+  synchronized @Nullable RoomWaiters releaseQueries(
+      GroupKey group, int count, long bytes, boolean hasSucceeded) {
     Account account = Objects.requireNonNull(accounts.get(group));
-    account.queries.giveBack(bytes);
+    account.queries.giveBack(count, bytes);
     account.progressAt = hasSucceeded ? clock.nanos() : account.progressAt;
     forgetIfUnused(group, account);
     return account.waiters;

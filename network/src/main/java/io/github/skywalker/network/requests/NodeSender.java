@@ -93,8 +93,11 @@ public final class NodeSender implements RequestSender {
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout) {
-    return routers.apply(group.id()).query(group, machine, question, consistency, timeout);
+      Duration timeout,
+      Runnable ifNoGroup) {
+    return routers
+        .apply(group.id())
+        .query(group, machine, question, consistency, timeout, ifNoGroup);
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Purpose;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RoomLine;
@@ -34,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -53,9 +53,6 @@ public final class RequestRouter<T> implements RequestSender {
     public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** Queries that wait for a majority must not delay those that need none. */
-  private record QueryKey(GroupKey group, ReadConsistency consistency) {}
-
   private final RunLoop loop;
   private final Clock clock;
   private final Attempts.Shared<T> shared;
@@ -67,9 +64,8 @@ public final class RequestRouter<T> implements RequestSender {
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
-  private final Map<Long, Query<T>> queries = new HashMap<>();
-  private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
-  private final Map<Long, Queries<T>> queuesById = new HashMap<>();
+  private final QueryRouter<T> queries;
+  private final Consumer<List<Query>> beginQueries = this::beginQueries;
 
   private final CreationTurns creations = new CreationTurns();
 
@@ -118,6 +114,7 @@ public final class RequestRouter<T> implements RequestSender {
     this.loop = loop;
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
+    this.queries = new QueryRouter<>(shared, this::reportQueries);
     this.sweptAt = clock.nanos();
     this.line = bounds.line();
     this.calls = new Calls(loop, clock, task -> callbacks[0].add(List.of(task)), seed);
@@ -172,10 +169,11 @@ public final class RequestRouter<T> implements RequestSender {
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout) {
+      Duration timeout,
+      Runnable ifNoGroup) {
     GroupRequest.Kind kind =
         machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE;
-    return ask(group, kind, machine.orElse(0), question, consistency, timeout);
+    return ask(group, kind, machine.orElse(0), question, consistency, timeout, ifNoGroup);
   }
 
   @Override
@@ -270,27 +268,24 @@ public final class RequestRouter<T> implements RequestSender {
       byte[] question,
       ReadConsistency consistency,
       Duration timeout) {
+    return ask(group, kind, machine, question, consistency, timeout, () -> {});
+  }
+
+  private CompletableFuture<byte[]> ask(
+      GroupKey group,
+      GroupRequest.Kind kind,
+      int machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration timeout,
+      Runnable ifNoGroup) {
     Objects.requireNonNull(consistency, "consistency");
     CompletableFuture<byte[]> answer = newFuture(group);
-    long deadline = clock.nanos() + timeout.toNanos();
-    ProposeResult refusal =
-        intakeOf(group)
-            .ask(
-                group,
-                question.length,
-                () ->
-                    begin(
-                        new QueryKey(group, consistency),
-                        new Query<>(
-                            group,
-                            kind,
-                            machine,
-                            question,
-                            consistency,
-                            deadline,
-                            shared,
-                            clock.nanos()),
-                        answer));
+    long now = clock.nanos();
+    Query query =
+        new Query(
+            group, kind, machine, question, consistency, now, timeout.toNanos(), answer, ifNoGroup);
+    ProposeResult refusal = intakeOf(group).ask(query, now, beginQueries);
     return refusal == null
         ? answer
         : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
@@ -315,45 +310,31 @@ public final class RequestRouter<T> implements RequestSender {
     changed.forEach(each -> pump(each, now));
   }
 
-  private void begin(QueryKey key, Query<T> query, CompletableFuture<byte[]> answer) {
+  @NotInlined
+  private void beginQueries(List<Query> asked) {
     long now = clock.nanos();
     sweep(now);
-    int bytes = query.bytes();
-    Queries<T> queue = queues.computeIfAbsent(key, absent -> new Queries<>());
-    queries.put(query.id, query);
-    queuesById.put(query.id, queue);
-    var unused =
-        query.answer.whenComplete(
-            (found, failure) -> {
-              queries.remove(query.id);
-              queuesById.remove(query.id);
-              queue.release(query);
-              if (found instanceof HeldBytes held) {
-                held.retain(); // Until the callback.
-                queue.answered(held.length());
-              } else if (found instanceof byte[] array) {
-                queue.answered(array.length);
-              }
-              Runnable complete =
-                  () -> {
-                    releaseQuery(key.group(), bytes, failure == null);
-                    if (failure != null) {
-                      answer.completeExceptionally(failure);
-                    } else if (found instanceof HeldBytes held) {
-                      HeldOutputs.complete(answer, held);
-                    } else {
-                      answer.complete((byte[]) found);
-                    }
-                  };
-              callbacksOf(key.group()).add(List.of(complete));
-            });
-    queue.add(query);
-    queue.pump(now);
+    queries.begin(asked, now);
     tickLater();
   }
 
-  private void releaseQuery(GroupKey group, int bytes, boolean hasSucceeded) {
-    RoomWaiters waiters = intakeOf(group).releaseQuery(group, bytes, hasSucceeded);
+  /** Passes on the outcomes of some queries to one group. */
+  private void reportQueries(List<Query> ended) {
+    GroupKey group = ended.get(0).group;
+    List<Runnable> steps = new ArrayList<>(ended.size() + 1);
+    steps.add(() -> release(group, ended)); // Before the callbacks, which may ask again.
+    steps.addAll(ended);
+    callbacksOf(group).add(steps);
+  }
+
+  private void release(GroupKey group, List<Query> ended) {
+    long bytes = 0;
+    boolean hasSucceeded = false;
+    for (Query query : ended) {
+      bytes += query.question.length;
+      hasSucceeded |= !(query.outcome instanceof NodeException);
+    }
+    RoomWaiters waiters = intakeOf(group).releaseQueries(group, ended.size(), bytes, hasSucceeded);
     line.advance();
     if (waiters != null) {
       waiters.offerSoon();
@@ -437,29 +418,25 @@ public final class RequestRouter<T> implements RequestSender {
     }
     long now = clock.nanos();
     Set<Session<T>> changed = new LinkedHashSet<>(2);
-    Set<Queries<T>> answered = new LinkedHashSet<>(2);
     for (Reply reply : replies) {
       Session<T> session = sessionsById.get(reply.result().session());
-      Query<T> query = session == null ? queries.get(reply.result().session()) : null;
       if (session != null) {
         calls.noteTime(reply.result().groupMillis());
         session.received(from, reply, now);
         changed.add(session);
-      } else if (query != null) {
-        Queries<T> queue = Objects.requireNonNull(queuesById.get(query.id));
-        query.received(from, reply, now);
-        answered.add(queue);
+      } else {
+        queries.received(from, reply, now);
       }
     }
     changed.forEach(session -> pump(session, now));
-    answered.forEach(queue -> queue.pump(now));
+    queries.pump(now);
   }
 
   /** Repeats the requests that were sent to a node at other nodes. */
   public void unreachable(T node, String why) {
     long now = clock.nanos();
     active.forEach(session -> session.left(node, why, now));
-    queues.values().forEach(queue -> queue.left(node, why, now));
+    queries.left(node, why, now);
     check(now);
   }
 
@@ -491,12 +468,8 @@ public final class RequestRouter<T> implements RequestSender {
       session.tick(now);
       pump(session, now);
     }
-    for (Queries<T> queue : queues.values()) {
-      queue.tick(now);
-      queue.pump(now);
-    }
-    queues.values().removeIf(Queries::isEmpty);
-    if (!queues.isEmpty()) {
+    queries.tick(now);
+    if (!queries.isEmpty()) {
       tickLater();
     }
   }
@@ -552,7 +525,7 @@ public final class RequestRouter<T> implements RequestSender {
       pump(session, clock.nanos());
     }
 
-    queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
+    queries.fail(Status.STOPPED, why);
     shared.preferred.clear();
     shared.nearest.clear();
   }

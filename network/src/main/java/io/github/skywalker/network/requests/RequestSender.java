@@ -25,13 +25,25 @@ public interface RequestSender {
    * Asks a group a question.
    *
    * @param machine the id of the machine; empty for the first one that answers queries
+   * @param ifNoGroup runs before the future fails because the group does not exist
    */
   CompletableFuture<byte[]> query(
       GroupKey group,
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout);
+      Duration timeout,
+      Runnable ifNoGroup);
+
+  /** Like the other {@code query}, for a caller that needs only the future. */
+  default CompletableFuture<byte[]> query(
+      GroupKey group,
+      OptionalInt machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration timeout) {
+    return query(group, machine, question, consistency, timeout, () -> {});
+  }
 
   /** See {@link io.github.skywalker.api.GroupHandle#version(int)}. */
   CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout);

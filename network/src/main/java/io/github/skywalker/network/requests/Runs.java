@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A run is one request with several consecutive proposals of a session, which are routed, admitted
- * and written to the log together. It has the same effects as the single requests. So every unusual
- * case is handled by dividing the run.
+ * A run is one request with several consecutive proposals of a session, or with several queries to
+ * a group. They are routed and admitted together, and proposals share an entry of the log. A run
+ * has the same effects as the single requests. So every unusual case is handled by dividing the
+ * run.
  */
 public final class Runs {
 
@@ -18,7 +19,21 @@ public final class Runs {
   private Runs() {}
 
   public static boolean isRun(GroupRequest request) {
-    return request.getKind() == GroupRequest.Kind.PROPOSE_RUN && request.getValuesCount() > 0;
+    return request.getValuesCount() > 0
+        && (request.getKindValue() == GroupRequest.Kind.PROPOSE_RUN_VALUE || isOfQueries(request));
+  }
+
+  /** Whether a request has the kind of a run of queries, which version 0.7.0 does not know. */
+  public static boolean isOfQueries(GroupRequest request) {
+    return request.getKindValue() == GroupRequest.Kind.QUERY_RUN_VALUE;
+  }
+
+  /**
+   * Returns the id or the attempt of the first query in a run, from that of any query in it. A
+   * sender uses only such numbers for a first query. Rule E21.
+   */
+  public static long firstId(long id) {
+    return id & -Batches.MAX_ITEMS;
   }
 
   /** Returns the number of single requests that a request stands for. */
@@ -33,6 +48,11 @@ public final class Runs {
 
   /** Returns the single requests of a run. */
   public static List<GroupRequest> divide(GroupRequest run) {
+    if (isOfQueries(run)) {
+      return CallRequest.of(run).divide().stream()
+          .map(single -> single.message().toBuilder().setRelayTo(run.getRelayTo()).build())
+          .toList();
+    }
     GroupRequest.Builder single = run.toBuilder().setKind(GroupRequest.Kind.PROPOSE).clearValues();
     return IntStream.range(0, run.getValuesCount())
         .mapToObj(

@@ -170,26 +170,29 @@ final class KeyHandle implements GroupHandle {
   private CompletableFuture<byte[]> query(
       OptionalInt machine, byte[] question, ReadConsistency consistency) {
     requireNonNull(consistency, "consistency");
-    CompletableFuture<byte[]> answer = newFuture();
-    BiConsumer<GroupKey, Duration> send =
-        (group, timeout) ->
-            pass(requests.query(group, machine, question, consistency, timeout), answer);
-    GroupKey group = group();
-    if (group != null) {
-      send.accept(group, shards.timeout());
-    } else {
-      if (counts.holdsLongerThan(shards.name(), shards.timeout())) {
-        // Held requests end in their order, so the timeout of a lookup must end this query.
-        var unused = shards.askForGroups().whenComplete((groups, failure) -> fail(answer, failure));
-      }
-      hold(
-          question.length,
+    GroupKey known = group();
+    if (known != null) {
+      return requests.query(
+          known,
+          machine,
+          question,
+          consistency,
           shards.timeout(),
-          send,
-          (status, why) ->
-              answer.completeExceptionally(
-                  new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));
+          () -> noteEnd(Status.INVALID_NODE));
     }
+    CompletableFuture<byte[]> answer = newFuture();
+    if (counts.holdsLongerThan(shards.name(), shards.timeout())) {
+      // Held requests end in their order, so the timeout of a lookup must end this query.
+      var unused = shards.askForGroups().whenComplete((groups, failure) -> fail(answer, failure));
+    }
+    hold(
+        question.length,
+        shards.timeout(),
+        (group, timeout) ->
+            pass(requests.query(group, machine, question, consistency, timeout), answer),
+        (status, why) ->
+            answer.completeExceptionally(
+                new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));
     return answer;
   }
 

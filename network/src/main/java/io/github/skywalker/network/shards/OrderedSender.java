@@ -78,8 +78,9 @@ record OrderedSender(RequestSender next, ShardCounts counts) implements RequestS
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
-      Duration timeout) {
-    return next.query(group, machine, question, consistency, timeout);
+      Duration timeout,
+      Runnable ifNoGroup) {
+    return next.query(group, machine, question, consistency, timeout, ifNoGroup);
   }
 
   @Override

@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RequestBounds;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +47,21 @@ final class IntakeTest {
     return taken;
   }
 
+  private @Nullable ProposeResult ask(GroupKey group, int bytes) {
+    Query query =
+        new Query(
+            group,
+            GroupRequest.Kind.QUERY,
+            0,
+            new byte[bytes],
+            ReadConsistency.LINEARIZABLE,
+            now,
+            1,
+            new CompletableFuture<>(),
+            () -> {});
+    return intake.ask(query, now, queries -> {});
+  }
+
   private Proposal proposal(GroupKey group, byte[] value) {
     return new Proposal(group, value, ProposeOptions.DEFAULT, Duration.ofSeconds(10), result -> {});
   }
@@ -69,12 +88,12 @@ final class IntakeTest {
   @Test
   void anyNumberOfStalledGroupsLeavesTheReserveToAGroupThatAnswers() {
     for (int dead = 1; dead <= 1_000; dead++) {
-      assertNull(intake.ask(GroupKey.of(dead), 1, () -> {}));
+      assertNull(ask(GroupKey.of(dead), 1));
     }
-    assertNull(intake.ask(HEALTHY, 1, () -> {}));
-    assertNull(intake.ask(HEALTHY, 1, () -> {}));
+    assertNull(ask(HEALTHY, 1));
+    assertNull(ask(HEALTHY, 1));
     now += Intake.STALL_NANOS;
-    intake.releaseQuery(HEALTHY, 1, true);
+    intake.releaseQueries(HEALTHY, 1, 1, true);
     for (int dead = 1; dead <= 1_000; dead++) {
       fill(GroupKey.of(dead), 1);
     }
@@ -107,22 +126,22 @@ final class IntakeTest {
 
   @Test
   void aGroupWithStalledQueriesHasNoRoomInTheReserve() {
-    assertNull(intake.ask(HEALTHY, 1, () -> {}));
+    assertNull(ask(HEALTHY, 1));
     fill(GroupKey.of(1), 1);
     now += Intake.STALL_NANOS;
 
     assertFalse(intake.hasRoom(HEALTHY));
     assertFalse(intake.dependsOnOthers(HEALTHY), "the end of its query brings room");
-    intake.releaseQuery(HEALTHY, 1, false);
+    intake.releaseQueries(HEALTHY, 1, 1, false);
     assertTrue(intake.hasRoom(HEALTHY));
   }
 
   @Test
   void theBoundsOfAGroupCountItsProposalsOnly() {
-    assertNull(intake.ask(HEALTHY, 5_000, () -> {}));
+    assertNull(ask(HEALTHY, 5_000));
     assertEquals(100, fill(HEALTHY, 1, new Limits(100, 1_000)));
     assertEquals(10, fill(GroupKey.of(1), 100, new Limits(100, 1_000)));
-    assertNull(intake.ask(HEALTHY, 1, () -> {}));
+    assertNull(ask(HEALTHY, 1));
 
     Proposal ended = proposal(HEALTHY, new byte[1]);
     ended.end(ProposeResult.of(Status.CANCELLED, ""));

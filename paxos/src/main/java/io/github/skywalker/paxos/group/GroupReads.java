@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,17 +67,17 @@ public final class GroupReads {
     final boolean hasFunctions;
 
     /** Guarded like {@code open} while the batch is in it, and not changed afterwards. */
-    final List<PendingRead> reads = new ArrayList<>();
+    final List<PendingRead> reads;
 
     /** Whether the batch waits in the queue of the machines, and so cannot be given up. */
     volatile boolean awaitsMachines;
 
     final AtomicBoolean ended = new AtomicBoolean();
 
-    Batch(ReadConsistency consistency, PendingRead first) {
+    Batch(ReadConsistency consistency, List<PendingRead> first) {
       this.consistency = consistency;
-      this.hasFunctions = first.function != null;
-      reads.add(first);
+      this.hasFunctions = first.get(0).function != null;
+      this.reads = new ArrayList<>(first);
     }
 
     /** Thread: group loop. */
@@ -216,27 +217,26 @@ public final class GroupReads {
       @Nullable Duration timeout,
       @Nullable Callable<?> function,
       boolean isOfLibrary) {
-    if (context.isWitness()) {
-      return CompletableFuture.failedFuture(new Questions(context, applier).refusalOfWitness());
-    }
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
-    if (!places.take(0)) {
-      return CompletableFuture.failedFuture(
-          failure(
-              Status.OVERLOADED,
-              places.refusal("read barriers in group " + context.groupLabel(), "maxPendingReads")));
+    if (context.isWitness() || !places.take(0)) {
+      return CompletableFuture.failedFuture(refusal());
     }
     CompletableFuture<@Nullable Object> future = newFuture(isOfLibrary);
     PendingRead read = new PendingRead(future, function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
-      new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.
+      new Batch(consistency, List.of(read)).run(); // Needs neither the group loop nor the machines.
     } else {
-      Batch created = join(consistency, read);
-      if (created != null) {
-        context.loop().execute(() -> close(created));
-      }
+      join(consistency, List.of(read));
     }
     return (CompletableFuture<T>) future;
+  }
+
+  private NodeException refusal() {
+    return context.isWitness()
+        ? new Questions(context, applier).refusalOfWitness()
+        : failure(
+            Status.OVERLOADED,
+            places.refusal("read barriers in group " + context.groupLabel(), "maxPendingReads"));
   }
 
   @SuppressWarnings("NullAway") // does not see the bound of a type variable in another module
@@ -275,7 +275,13 @@ public final class GroupReads {
    * @throws NodeException if the group has no such machine
    */
   public Supplier<Reading<byte[]>> question(OptionalInt machineId, byte[] question) {
-    return new Questions(context, applier).of(machineId, question);
+    Function<byte[], Reading<byte[]>> machine = questions(machineId);
+    return () -> machine.apply(question);
+  }
+
+  /** Like {@link #question}, for any number of questions. */
+  public Function<byte[], Reading<byte[]>> questions(OptionalInt machineId) {
+    return new Questions(context, applier).to(machineId);
   }
 
   /** Begins a read whose result may be computed on a thread for queries. */
@@ -283,10 +289,22 @@ public final class GroupReads {
     return begin(consistency, null, question::get, false);
   }
 
-  /** Like {@link #ask}, with the rules of {@link #libraryRead}. */
-  public <T> CompletableFuture<T> libraryAsk(
-      ReadConsistency consistency, Supplier<Reading<T>> question) {
-    return begin(consistency, null, question::get, true);
+  /** Begins reads together. Each has its own place and outcome, as with {@link #ask}. */
+  public void libraryAsk(ReadConsistency consistency, List<? extends LibraryQuery> queries) {
+    if (context.isWitness() || !places.take(queries.size(), 0)) {
+      if (queries.size() == 1) {
+        queries.get(0).done(null, refusal());
+      } else {
+        queries.forEach(query -> libraryAsk(consistency, List.of(query)));
+      }
+      return;
+    }
+    long deadline = clock.nanos() + context.options().proposeTimeout().toNanos();
+    List<PendingRead> reads = new ArrayList<>(queries.size());
+    for (LibraryQuery query : queries) {
+      reads.add(new PendingRead(query, deadline));
+    }
+    join(consistency, reads);
   }
 
   /**
@@ -311,21 +329,23 @@ public final class GroupReads {
     return captured;
   }
 
-  /** Adds a read to the open batch of its kind. Returns the batch if it is new. */
-  private @Nullable Batch join(ReadConsistency consistency, PendingRead read) {
+  /** Adds reads of one kind to the open batch of that kind, or to a new one. */
+  private void join(ReadConsistency consistency, List<PendingRead> reads) {
+    PendingRead read = reads.get(0);
+    Batch created;
     synchronized (this) {
       for (Batch each : open) {
         if (each.consistency == consistency
             && each.hasFunctions == (read.function != null)
             && each.reads.get(0).isOfLibrary == read.isOfLibrary) {
-          each.reads.add(read);
-          return null;
+          each.reads.addAll(reads);
+          return;
         }
       }
-      Batch created = new Batch(consistency, read);
+      created = new Batch(consistency, reads);
       open = SmallLists.with(open, created);
-      return created;
     }
+    context.loop().execute(() -> close(created));
   }
 
   /** Closes a batch, and asks for its read index. Thread: group loop. */
@@ -475,6 +495,10 @@ public final class GroupReads {
    * @param freesPlaces whether each read frees its place, before its user may read again
    */
   private void answer(List<PendingRead> reads, boolean freesPlaces) {
+    if (!reads.isEmpty() && reads.get(0).isOfLibrary) {
+      context.loop().execute(() -> answerLibrary(reads, freesPlaces));
+      return;
+    }
     AtomicInteger next = new AtomicInteger();
     Runnable task =
         () -> {
@@ -488,14 +512,23 @@ public final class GroupReads {
           }
           interrupts.restore();
         };
-    if (!reads.isEmpty() && reads.get(0).isOfLibrary) {
-      context.loop().execute(task);
-      return;
-    }
     // Several reads get a second task. If the code of one user never returns, a closing node
     // replaces the thread, and the second task answers the remaining reads.
     for (int i = Math.min(reads.size(), 2); i > 0; i--) {
       context.callbacks().execute(task);
+    }
+  }
+
+  /** Thread: group loop. */
+  private void answerLibrary(List<PendingRead> reads, boolean freesPlaces) {
+    if (freesPlaces) {
+      places.giveBack(reads.size(), 0);
+    }
+    reads.forEach(PendingRead::answer);
+    for (PendingRead read : reads) {
+      if (read.function instanceof LibraryQuery query) {
+        query.afterBatch();
+      }
     }
   }
 

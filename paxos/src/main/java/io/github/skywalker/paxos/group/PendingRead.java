@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One read, from the call of its user to its answer. Thread: see {@link GroupReads}. */
 final class PendingRead {
-  /** Null once it has got a large answer, which the batch must not keep alive. */
+  /** Null for a {@link LibraryQuery}, and after a large answer, which must not stay alive. */
   volatile @Nullable CompletableFuture<@Nullable Object> future;
 
   final long deadlineNanos;
@@ -35,6 +35,15 @@ final class PendingRead {
 
   /** Why the read has timed out, or its group has ended; null if neither has happened. */
   volatile @Nullable NodeException failure;
+
+  /** Whether a {@link LibraryQuery} has its outcome. Thread: group loop. */
+  private boolean isAnswered;
+
+  PendingRead(LibraryQuery query, long deadlineNanos) {
+    this.isOfLibrary = true;
+    this.function = query;
+    this.deadlineNanos = deadlineNanos;
+  }
 
   PendingRead(
       CompletableFuture<@Nullable Object> future,
@@ -94,6 +103,10 @@ final class PendingRead {
 
   /** Has no effect on a read that was answered before. */
   void answer() {
+    if (function instanceof LibraryQuery query) {
+      answer(query);
+      return;
+    }
     CompletableFuture<@Nullable Object> open = future;
     if (open == null) {
       return;
@@ -110,6 +123,22 @@ final class PendingRead {
       } else if (!open.complete(held)) {
         held.release();
       }
+    }
+  }
+
+  private void answer(LibraryQuery query) {
+    Object found = null;
+    Throwable why = failure;
+    if (hasRun) {
+      found = result;
+      why = thrown;
+      result = null;
+    }
+    if (!isAnswered) {
+      isAnswered = true;
+      query.done(found, why);
+    } else if (found instanceof HeldBytes held) {
+      held.release();
     }
   }
 

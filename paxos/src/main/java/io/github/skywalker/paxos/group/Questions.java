@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Passes questions to the machines of one group. It copies the answers, because a machine may use
@@ -23,11 +23,11 @@ import java.util.function.Supplier;
  */
 record Questions(GroupContext context, Applier applier) {
 
-  /** See {@link GroupReads#question}. */
-  Supplier<Reading<byte[]>> of(OptionalInt machineId, byte[] question) {
+  /** See {@link GroupReads#questions}. */
+  Function<byte[], Reading<byte[]>> to(OptionalInt machineId) {
     var unused = machineToAsk(machineId);
     // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
-    return () -> ask(machineToAsk(machineId), question);
+    return question -> ask(machineToAsk(machineId), question);
   }
 
   /** Thread: apply loop. */

@@ -13,6 +13,7 @@ import io.github.skywalker.network.requests.NodeInfoCodec;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Reading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -29,6 +30,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the requests that need no session, and have one answer. Thread: any. */
 final class CallRequests {
@@ -77,15 +80,23 @@ final class CallRequests {
         request.kind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()
             : OptionalInt.of(request.machine());
-    CompletableFuture<?> answer;
+    QueryAnswers answers =
+        new QueryAnswers(this, attempts, from, request, row, group, sender.maxOutputBytes);
+    Function<byte[], Reading<byte[]>> asked;
     try {
-      byte[] question = request.value().toByteArray();
-      answer =
-          turns.ask(from, request, group, consistency, group.reads().question(machine, question));
+      asked = group.reads().questions(machine);
     } catch (NodeException absent) {
-      answer = CompletableFuture.failedFuture(absent);
+      request.divide().forEach(single -> answer(from, single, row, group, null, absent));
+      return;
     }
-    answerLater(from, request, row, group, answer);
+    attempts.begun(request.attempt(), answers);
+    turns.ask(
+        from,
+        request,
+        group,
+        consistency,
+        index -> asked.apply(request.values().get(index).toByteArray()),
+        answers);
   }
 
   void version(Requester from, GroupRequest request, CatalogGroup row, Group group) {
@@ -140,8 +151,7 @@ final class CallRequests {
     // The answers of the library are bounded one by one, but a client can ask for many.
     Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
     if (length <= sender.maxOutputBytes) {
-      int best = nearest.find(request.zone(), row, ResultSender.masterOf(group));
-      sender.send(to, best, request.done(), List.of(answer));
+      send(to, request, 0, row, group, List.of(answer));
     } else {
       to.reply(
           Replies.refusal(
@@ -157,6 +167,39 @@ final class CallRequests {
     }
   }
 
+  /** Sends the answers to consecutive single requests in one reply. */
+  void send(
+      Requester to,
+      CallRequest request,
+      int first,
+      CatalogGroup row,
+      Group group,
+      List<Object> answers) {
+    int best = nearest.find(request.zone(), row, ResultSender.masterOf(group));
+    sender.send(to, best, request.done(first, answers.size()), answers);
+  }
+
+  /** Sends the outcome of a single request: its answer, or else its failure. */
+  void answer(
+      Requester to,
+      CallRequest request,
+      CatalogGroup row,
+      Group group,
+      @Nullable Object found,
+      @Nullable Throwable thrown) {
+    Throwable failure =
+        thrown instanceof CompletionException ? requireNonNull(thrown.getCause()) : thrown;
+    if (failure == null) {
+      answerQuery(to, request, row, group, requireNonNull(found));
+    } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
+      to.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
+    } else {
+      String text =
+          failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
+      to.reply(targets.refusal(request.message(), Status.CONFLICT, text));
+    }
+  }
+
   private void answerLater(
       Requester from,
       CallRequest request,
@@ -166,23 +209,7 @@ final class CallRequests {
     var unused =
         result.whenComplete(
             (found, thrown) -> {
-              Throwable failure =
-                  thrown instanceof CompletionException
-                      ? requireNonNull(thrown.getCause())
-                      : thrown;
-              if (failure == null) {
-                answerQuery(from, request, row, group, found);
-              } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
-                from.reply(targets.retry(request.message(), row, String.valueOf(why.getMessage())));
-              } else {
-                from.reply(
-                    targets.refusal(
-                        request.message(),
-                        Status.CONFLICT,
-                        failure instanceof Error
-                            ? failure.toString()
-                            : ExceptionText.rawMessage(failure)));
-              }
+              answer(from, request, row, group, found, thrown);
               attempts.answered(request.attempt(), 1);
             });
     attempts.begun(request.attempt(), 1);

@@ -47,7 +47,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
     return switch (request.getKind()) {
       case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL ->
           inGroup(from, request, Action.WRITE, Replies::denial);
-      case QUERY, QUERY_MACHINE, VERSION, MASTER ->
+      case QUERY, QUERY_MACHINE, QUERY_RUN, VERSION, MASTER ->
           inGroup(from, request, Action.READ, ClientGate::refusal);
       case FEED_CALL -> checkCall(from, request, FeedCall.parseFrom(request.getValue()));
       case CREATE_GROUP -> checkCreation(from, request, CreateGroup.parseFrom(request.getValue()));
@@ -167,7 +167,9 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
   }
 
   private static GroupReply refusal(GroupRequest request, String why) {
-    return Replies.refusal(request, Status.CONFLICT, why);
+    return Replies.refusal(request, Status.CONFLICT, why).toBuilder()
+        .setFurther(Runs.count(request) - 1)
+        .build();
   }
 
   private static boolean refuseKind(Requester from, GroupRequest request) {

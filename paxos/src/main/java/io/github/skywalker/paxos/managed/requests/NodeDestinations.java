@@ -143,7 +143,10 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, CallRequest request) {
-    if (node == self && request.isQuery() && request.value().size() <= maxValueBytes) {
+    boolean isTooLarge = request.hasLargerValue(maxValueBytes);
+    if (request.count() > 1 && (isTooLarge || (node != self && !view.hasFormat8()))) {
+      request.divide().forEach(single -> send(node, single));
+    } else if (node == self && request.isQuery() && !isTooLarge) {
       ownRequests.add(last -> server.serve(local, request, last));
     } else {
       send(node, request.message());

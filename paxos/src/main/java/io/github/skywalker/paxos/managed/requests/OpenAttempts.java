@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.requests;
 
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReply;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,15 @@ import java.util.function.Supplier;
  * <p>Thread: any. The two calls for a request may come in either order.
  */
 final class OpenAttempts {
+  /** Queries whose attempts have consecutive ids. */
+  interface Run {
+    /** Whether the query at this position exists, and has no reply yet. */
+    boolean isOpen(int index);
+  }
+
+  /** The queries in progress, by the attempt of the first one in their request. */
+  private final Map<Long, Run> runs = new ConcurrentHashMap<>();
+
   private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
 
   /** The attempts whose queries run on captured states. */
@@ -29,6 +39,15 @@ final class OpenAttempts {
 
   boolean isComputing(long attempt) {
     return computing.contains(attempt);
+  }
+
+  /** Notes queries, before any of them can be answered. */
+  void begun(long firstAttempt, Run run) {
+    runs.put(firstAttempt, run);
+  }
+
+  void ended(long firstAttempt, Run run) {
+    runs.remove(firstAttempt, run);
   }
 
   void begun(long attempt, int singleRequests) {
@@ -54,6 +73,14 @@ final class OpenAttempts {
   }
 
   boolean contains(long attempt) {
-    return counts.containsKey(attempt);
+    // A large answer is counted before its query ends, so the counts are read last.
+    return isInRun(attempt, attempt)
+        || isInRun(Runs.firstId(attempt), attempt)
+        || counts.containsKey(attempt);
+  }
+
+  private boolean isInRun(long first, long attempt) {
+    Run run = runs.get(first);
+    return run != null && run.isOpen((int) (attempt - first));
   }
 }

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.LibraryQuery;
 import io.github.skywalker.paxos.group.Reading;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
@@ -18,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the queries of a sender only as fast as it takes their answers. A query changes nothing, so
@@ -32,6 +35,19 @@ final class QueryTurns {
 
   /** The result of a read that has not asked the machine. */
   private static final Object NOT_ASKED = new Object();
+
+  /** Takes the outcomes of the queries in one request. */
+  interface Answers {
+    /**
+     * Takes one outcome. Thread: the group loop for an answer, and any for a failure.
+     *
+     * @param answer a small array, or {@link HeldBytes} that the receiver must release
+     */
+    void done(int index, @Nullable Object answer, @Nullable Throwable failure);
+
+    /** Called on the group loop after the answers that were found together. */
+    default void flush() {}
+  }
 
   /** A sender that has not taken all its large answers. Guarded by {@link QueryTurns}. */
   private static final class Account {
@@ -67,69 +83,99 @@ final class QueryTurns {
       Group group,
       ReadConsistency consistency,
       Supplier<Reading<byte[]>> query) {
-    Turn turn = new Turn(from, request, group, consistency, query);
-    turn.run();
-    return turn.answer;
+    CompletableFuture<Object> answer = new CompletableFuture<>();
+    Answers completes =
+        (index, found, failure) -> {
+          var unused =
+              failure == null
+                  ? answer.complete(requireNonNull(found))
+                  : answer.completeExceptionally(failure);
+        };
+    ask(from, request, group, consistency, index -> query.get(), completes);
+    return answer;
   }
 
+  /** Like the other {@code ask}, for all queries of a run. They share their first read index. */
+  void ask(
+      Requester from,
+      CallRequest request,
+      Group group,
+      ReadConsistency consistency,
+      IntFunction<Reading<byte[]>> queries,
+      Answers answers) {
+    Object sender = from.isClient() ? from.connection() : from;
+    Asked asked = new Asked(from, sender, request, group, consistency, queries, answers);
+    List<Turn> turns = new ArrayList<>(request.count());
+    for (int i = 0; i < request.count(); i++) {
+      turns.add(new Turn(asked, i));
+    }
+    group.reads().libraryAsk(consistency, turns);
+  }
+
+  /** The part that the queries of one request have in common. */
+  private record Asked(
+      Requester from,
+      Object sender,
+      CallRequest request,
+      Group group,
+      ReadConsistency consistency,
+      IntFunction<Reading<byte[]>> queries,
+      Answers answers) {}
+
   /** One query. Each run begins a new read, so the answer is at least as recent as required. */
-  private final class Turn implements Runnable {
-    final Requester from;
+  private final class Turn implements LibraryQuery, Runnable {
+    final Asked asked;
+    final int index;
     final Object sender;
 
     /** Equal in all repetitions of the query; 0 if it has none. */
     final long id;
 
-    final long attempt;
-    final Group group;
-    final ReadConsistency consistency;
-    final Supplier<Reading<byte[]>> query;
-    final CompletableFuture<Object> answer = new CompletableFuture<>();
-
-    Turn(
-        Requester from,
-        CallRequest request,
-        Group group,
-        ReadConsistency consistency,
-        Supplier<Reading<byte[]>> query) {
-      this.from = from;
-      this.sender = from.isClient() ? from.connection() : from;
-      this.id = request.id();
-      this.attempt = request.attempt();
-      this.group = group;
-      this.consistency = consistency;
-      this.query = query;
+    Turn(Asked asked, int index) {
+      this.asked = asked;
+      this.index = index;
+      this.sender = asked.sender;
+      this.id = asked.request.id() + index;
     }
 
-    private Reading<Object> read() {
-      Reading<byte[]> reading = query.get();
+    @Override
+    public Reading<Object> call() {
+      Reading<byte[]> reading = asked.queries.apply(index);
       boolean isCaptured = reading.release() != null;
       return reading.then(
           machine ->
-              from.isGone() || mustWait(this)
+              asked.from.isGone() || mustWait(this)
                   ? NOT_ASKED
-                  : hold(this, isCaptured ? attempts.compute(attempt, machine) : machine.get()));
+                  : hold(this, isCaptured ? compute(machine) : machine.get()));
+    }
+
+    private byte[] compute(Supplier<byte[]> machine) {
+      return attempts.compute(asked.request.attempt() + index, machine);
     }
 
     @Override
     public void run() {
-      var unused =
-          group
-              .reads()
-              .libraryAsk(consistency, this::read)
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure != null) {
-                      answer.completeExceptionally(failure);
-                    } else if (!NOT_ASKED.equals(result)) {
-                      answer.complete(result);
-                    } else if (from.isGone()) {
-                      answer.completeExceptionally(
-                          new NodeException(Status.UNAVAILABLE, "the client has closed"));
-                    } else if (!waits(this)) {
-                      run();
-                    }
-                  });
+      asked.group.reads().libraryAsk(asked.consistency, List.of(this));
+    }
+
+    @Override
+    public void done(@Nullable Object result, @Nullable Throwable failure) {
+      if (!NOT_ASKED.equals(result)) {
+        asked.answers.done(index, result, failure);
+      } else if (asked.from.isGone()) {
+        fail("the client has closed");
+      } else if (!waits(this)) {
+        run();
+      }
+    }
+
+    @Override
+    public void afterBatch() {
+      asked.answers.flush();
+    }
+
+    void fail(String why) {
+      asked.answers.done(index, null, new NodeException(Status.UNAVAILABLE, why));
     }
   }
 
@@ -187,10 +233,7 @@ final class QueryTurns {
       }
     }
     // The sender ignores these refusals, unless the answer before them is lost.
-    for (Turn repetition : repetitions) {
-      repetition.answer.completeExceptionally(
-          new NodeException(Status.UNAVAILABLE, "an earlier attempt of the query was answered"));
-    }
+    repetitions.forEach(each -> each.fail("an earlier attempt of the query was answered"));
     due.forEach(Turn::run);
   }
 }

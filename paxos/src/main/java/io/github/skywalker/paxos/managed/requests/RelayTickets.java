@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,9 @@ final class RelayTickets {
     private final long sentAt;
     private int unanswered;
 
+    /** The number of consecutive attempts. Each query of a run has its own. Rule E21. */
+    private final int attemptCount;
+
     private Ticket(long id, int node, Requester client, List<GroupRequest> requests, long now) {
       GroupRequest first = requests.get(0);
       this.id = id;
@@ -61,10 +65,15 @@ final class RelayTickets {
             case PROBE, NODES, FEED_POLL -> first.getKind();
             default -> GroupKey.of(first);
           };
-      this.bytes =
-          requests.stream().mapToLong(each -> each.getSerializedSize() + OVERHEAD_BYTES).sum();
+      this.bytes = requests.stream().mapToLong(Ticket::sizeOf).sum();
       this.sentAt = now;
       this.unanswered = requests.stream().mapToInt(Runs::count).sum();
+      this.attemptCount = Runs.isOfQueries(first) ? unanswered : 1;
+    }
+
+    private static long sizeOf(GroupRequest request) {
+      long attempts = Runs.isOfQueries(request) ? Runs.count(request) : 1;
+      return request.getSerializedSize() + attempts * OVERHEAD_BYTES;
     }
 
     /** Returns the keys under which the ticket counts. */
@@ -134,11 +143,14 @@ final class RelayTickets {
     } else {
       bytes += ticket.bytes;
     }
-    Attempt attempt = attempts.computeIfAbsent(ticket.retry.getAttempt(), first -> new Attempt());
-    if (attempt.tickets.isEmpty()) {
-      attempt.heardAt = now;
+    for (int i = 0; i < ticket.attemptCount; i++) {
+      Attempt attempt =
+          attempts.computeIfAbsent(ticket.retry.getAttempt() + i, first -> new Attempt());
+      if (attempt.tickets.isEmpty()) {
+        attempt.heardAt = now;
+      }
+      attempt.tickets.add(ticket);
     }
-    attempt.tickets.add(ticket);
     return ticket;
   }
 
@@ -162,7 +174,8 @@ final class RelayTickets {
     if (ticket == null || ticket.node != node || Runs.count(reply) > ticket.unanswered) {
       return null;
     }
-    Attempt attempt = attemptOf(ticket);
+    long index = reply.getAttempt() - ticket.retry.getAttempt();
+    Attempt attempt = attemptOf(ticket, index > 0 && index < ticket.attemptCount ? (int) index : 0);
     if (reply.getKind() == Kind.NOT_WORKING) {
       attempt.deniedAt = ticket.id;
     } else {
@@ -211,8 +224,12 @@ final class RelayTickets {
     // Only a request to a group can take long. Those of other kinds may share the id of an attempt.
     return endIf(
         ticket ->
-            now - ticket.sentAt > LOST_NANOS
-                && (!ticket.isForGroup() || now - attemptOf(ticket).heardAt > LOST_NANOS));
+            now - ticket.sentAt > LOST_NANOS && (!ticket.isForGroup() || isSilent(ticket, now)));
+  }
+
+  private boolean isSilent(Ticket ticket, long now) {
+    return IntStream.range(0, ticket.attemptCount)
+        .allMatch(index -> now - attemptOf(ticket, index).heardAt > LOST_NANOS);
   }
 
   synchronized boolean isEmpty() {
@@ -225,8 +242,8 @@ final class RelayTickets {
     return ended;
   }
 
-  private Attempt attemptOf(Ticket ticket) {
-    return requireNonNull(attempts.get(ticket.retry.getAttempt()));
+  private Attempt attemptOf(Ticket ticket, int index) {
+    return requireNonNull(attempts.get(ticket.retry.getAttempt() + index));
   }
 
   private void remove(Ticket ticket) {
@@ -239,10 +256,12 @@ final class RelayTickets {
     for (Object share : ticket.shares()) {
       shares.merge(share, -ticket.bytes, (held, less) -> held + less == 0 ? null : held + less);
     }
-    Set<Ticket> ofAttempt = attemptOf(ticket).tickets;
-    ofAttempt.remove(ticket);
-    if (ofAttempt.isEmpty()) {
-      attempts.remove(ticket.retry.getAttempt());
+    for (int i = 0; i < ticket.attemptCount; i++) {
+      Set<Ticket> ofAttempt = attemptOf(ticket, i).tickets;
+      ofAttempt.remove(ticket);
+      if (ofAttempt.isEmpty()) {
+        attempts.remove(ticket.retry.getAttempt() + i);
+      }
     }
   }
 }

@@ -77,6 +77,7 @@ final class RequestRelay {
         && (first.getRelayTo() == 0
             || (first.getSequence() > 0
                 && first.getKind() != GroupRequest.Kind.PROBE
+                && !Runs.isOfQueries(first)
                 && next.getSequence() > 0
                 && next.getAttempt() == first.getAttempt()));
   }
@@ -87,6 +88,10 @@ final class RequestRelay {
       server.received(client, requests);
     } else if (node == view.self()) {
       server.received(new OwnClient(client, node), requests);
+    } else if (Runs.isOfQueries(requests.get(0))
+        && Runs.isRun(requests.get(0))
+        && !view.hasFormat8()) {
+      received(client, Runs.divide(requests.get(0))); // The other node may have version 0.7.0.
     } else {
       Batches.split(requests, part -> send(client, node, part));
     }

@@ -95,6 +95,7 @@ public final class RequestServer {
           callInGroup(
               (from, request, row, group) ->
                   calls.query(from, CallRequest.of(request), row, group));
+      case QUERY_RUN -> this::serveQueries;
       case FEED_CALL -> either(MessageRequests::isFor, calls::callReceiver, calls::callFeed);
       case VERSION -> callInGroup(calls::version);
       case MASTER -> callInGroup(calls::master);
@@ -122,21 +123,30 @@ public final class RequestServer {
     requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
   }
 
-  /** Serves a query of this node. Only a query that cannot run now becomes a message. */
-  void serve(Requester from, CallRequest query, LastRefusal refusal) {
-    CatalogGroup row = targets.find(query.group(), true);
+  private void serveQueries(Requester from, GroupRequest run, LastRefusal refusal) {
+    if (Runs.isRun(run)) {
+      serve(from, CallRequest.of(run), refusal);
+    } else {
+      refuseKind(from, run);
+    }
+  }
+
+  /** Serves queries. Only those that cannot run now become messages, each with its own answer. */
+  @NotInlined
+  void serve(Requester from, CallRequest queries, LastRefusal refusal) {
+    CatalogGroup row = targets.find(queries.group(), !from.isClient());
     Group group = row == null ? null : view.local(row.getId());
     if (row == null
         || group == null
         || !view.serves(row.getId())
-        || targets.isFutile(query.consistency(), row, group)) {
-      serve(from, query.message(), refusal);
+        || targets.isFutile(queries.consistency(), row, group)) {
+      queries.divide().forEach(single -> serve(from, single.message(), refusal));
       return;
     }
     try {
-      calls.query(from, query, row, group);
+      calls.query(from, queries, row, group);
     } catch (IllegalArgumentException invalid) {
-      refuseInvalid(from, query.message(), invalid);
+      queries.divide().forEach(single -> refuseInvalid(from, single.message(), invalid));
     }
   }
 

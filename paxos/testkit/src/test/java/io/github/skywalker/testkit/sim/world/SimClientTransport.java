@@ -166,6 +166,7 @@ public final class SimClientTransport implements ClientTransport {
                     .setMaxValueBytes(MAX_VALUE_BYTES)
                     .setNamesNodes(true)
                     .setTakesRuns(true)
+                    .setTakesQueryRuns(true)
                     .setRelays(true)
                     .setKeepsAlive(true)
                     .build();
