@@ -16,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The lists are never changed: a pass that decides about commands returns new ones, with the
  * same indexes.
  *
+ * @param headers the entry of each command. The commands of a run share one, which lacks their
+ *     payloads; see {@link #entry}.
  * @param spans the entries of sessions that have the verdict {@link Verdict#EXECUTE}
+ * @param offsets for each command of a run, the place of its payload in the array of its header;
+ *     otherwise 0. Empty if the value has no run.
  */
-record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Commands(List<Entry> headers, List<Verdict> verdicts, List<Span> spans, int[] offsets) {
+  private static final int[] NO_RUNS = {};
 
   /** The commands of one entry of a session: from the index {@code first} to below {@code end}. */
   record Span(SessionStep step, boolean isRun, int first, int end) {}
@@ -27,7 +33,7 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
   @NotInlined
   static Commands of(List<Entry> chosen, List<Verdict> judged) {
     if (!hasSessions(chosen)) {
-      return new Commands(chosen, judged, List.of());
+      return new Commands(chosen, judged, List.of(), NO_RUNS);
     }
     int most = 0;
     boolean hasRuns = false;
@@ -38,11 +44,12 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
     }
     List<Entry> entries = new ArrayList<>(most);
     List<Verdict> verdicts = hasRuns ? new ArrayList<>(most) : judged;
+    int[] offsets = hasRuns ? new int[most] : NO_RUNS;
     List<Span> spans = List.of();
     for (int i = 0; i < chosen.size(); i++) {
       Entry entry = chosen.get(i);
       if (entry.isOfSession() && judged.get(i) == Verdict.EXECUTE) {
-        spans = SmallLists.grown(spans, unwrap(entry, entries));
+        spans = SmallLists.grown(spans, unwrap(entry, entries, offsets));
       } else {
         entries.add(entry);
       }
@@ -50,7 +57,33 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
         verdicts.add(judged.get(i));
       }
     }
-    return new Commands(entries, verdicts, spans);
+    return new Commands(entries, verdicts, spans, offsets);
+  }
+
+  /** Returns a command with its payload. */
+  Entry entry(int index) {
+    Entry header = headers.get(index);
+    return isOfRun(index) ? header.withPayload(offsets[index], lengthOf(index)) : header;
+  }
+
+  /** Returns the place of the payload of a command in the array of its header. */
+  int offsetOf(int index) {
+    return isOfRun(index) ? offsets[index] : headers.get(index).offset();
+  }
+
+  /** Returns the size of the payload of a command. */
+  int lengthOf(int index) {
+    Entry header = headers.get(index);
+    return isOfRun(index) ? RunEntry.lengthAt(header, offsets[index]) : header.length();
+  }
+
+  private boolean isOfRun(int index) {
+    return index < offsets.length && offsets[index] != 0;
+  }
+
+  /** Returns these commands with other entries in place of some that are not of a run. */
+  Commands with(List<Entry> others) {
+    return new Commands(others, verdicts, spans, offsets);
   }
 
   private static boolean hasSessions(List<Entry> chosen) {
@@ -63,12 +96,12 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
   }
 
   /** Adds the commands in an entry of a session to a list, and returns their place. */
-  private static Span unwrap(Entry entry, List<Entry> entries) {
+  private static Span unwrap(Entry entry, List<Entry> entries, int[] offsets) {
     int first = entries.size();
     SessionStep step = SessionStep.of(entry);
     boolean isRun = entry.machine() == Entry.RUN;
     if (isRun) {
-      RunEntry.unwrap(entry, step, entries);
+      RunEntry.unwrap(entry, step, entries, offsets);
     } else {
       int header = Math.min(SessionStep.BYTES, entry.length());
       entries.add(step.unwrap(entry, entry.offset() + header, entry.length() - header));
@@ -85,7 +118,7 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
     for (int i = indexes.nextSetBit(0); i >= 0; i = indexes.nextSetBit(i + 1)) {
       remaining.set(i, Verdict.SKIP);
     }
-    return new Commands(entries, remaining, spans);
+    return new Commands(headers, remaining, spans, offsets);
   }
 
   /**

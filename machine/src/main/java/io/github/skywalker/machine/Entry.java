@@ -142,4 +142,9 @@ public record Entry(
   Entry copiedTo(byte[] array, int at) {
     return new Entry(node, boot, sequence, machine, fence, array, at, length, request, checks);
   }
+
+  /** Returns this entry with another part of its array as the payload. */
+  Entry withPayload(int at, int size) {
+    return new Entry(node, boot, sequence, machine, fence, bytes, at, size, request, checks);
+  }
 }

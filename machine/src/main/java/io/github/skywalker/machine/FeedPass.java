@@ -34,7 +34,7 @@ final class FeedPass implements AutoCloseable {
 
   /** Executes the steps on the tables. */
   FeedPass(FeedState state, Commands commands) {
-    List<Entry> entries = new ArrayList<>(commands.entries());
+    List<Entry> entries = new ArrayList<>(commands.headers());
     this.state = state;
     this.messages = new FeedStep.@Nullable Deliver[entries.size()];
     this.replies = new @Nullable MessageReply[entries.size()];
@@ -52,14 +52,14 @@ final class FeedPass implements AutoCloseable {
       }
     }
     state.sent().settle();
-    this.due = new Commands(entries, commands.verdicts(), commands.spans()).without(skipped);
+    this.due = commands.with(entries).without(skipped);
   }
 
   /** Returns the commands of a value whose steps the tables and the machine already contain. */
   static Commands withoutSteps(Commands commands) {
     BitSet steps = new BitSet();
-    for (int i = 0; i < commands.entries().size(); i++) {
-      steps.set(i, commands.entries().get(i).machine() == Entry.FEED);
+    for (int i = 0; i < commands.headers().size(); i++) {
+      steps.set(i, commands.headers().get(i).machine() == Entry.FEED);
     }
     return commands.without(steps);
   }

@@ -43,7 +43,7 @@ final class MachineFailedException extends ExecutionFailedException {
     for (int index : suspects) {
       number += Collections.frequency(all.verdicts().subList(counted, index + 1), Verdict.EXECUTE);
       counted = index + 1;
-      Entry entry = all.entries().get(index);
+      Entry entry = all.entry(index);
       Entry plain = entry.machine() == Entry.FEED ? FeedEntries.describe(entry) : entry;
       found.add(new Command(number, entry.node(), plain.payload()));
     }

@@ -42,7 +42,7 @@ record MachinePass(
   /** Executes the commands that are due, and returns the output of each command. */
   @NotInlined
   @Nullable Object[] execute(Commands commands) throws ExecutionFailedException {
-    List<Entry> entries = commands.entries();
+    List<Entry> entries = commands.headers();
     @Nullable Object[] outputs = new @Nullable Object[entries.size()];
     boolean[] isDue = new boolean[entries.size()];
     for (int i = 0; i < isDue.length; i++) {
@@ -53,7 +53,7 @@ record MachinePass(
     }
     for (int i = 0; i < isDue.length; i++) {
       if (isDue[i] && !machines.areStopped()) {
-        executeFrom(i, entries, isDue, outputs);
+        executeFrom(i, commands, isDue, outputs);
       }
     }
     return outputs;
@@ -65,8 +65,9 @@ record MachinePass(
    */
   @NotInlined
   private void executeFrom(
-      int first, List<Entry> entries, boolean[] isDue, @Nullable Object[] outputs)
+      int first, Commands commands, boolean[] isDue, @Nullable Object[] outputs)
       throws ExecutionFailedException {
+    List<Entry> entries = commands.headers();
     int id = entries.get(first).machine();
     StateMachine machine = machines.forCommand(id, instance);
     int[] indexes = new int[entries.size() - first];
@@ -84,7 +85,7 @@ record MachinePass(
       if (skipped.get(i)) {
         outputs[i] = FirstResult.SKIPPED;
       } else if (request != null) {
-        outputs[i] = find(request, entry);
+        outputs[i] = find(request, commands.entry(i));
       }
       if (outputs[i] != null) {
         continue;
@@ -100,7 +101,7 @@ record MachinePass(
       }
     }
     boolean isNew = !machines.hasExecuted(id, instance);
-    List<Execution> executions = count == 0 ? List.of() : executions(id, entries, indexes, count);
+    List<Execution> executions = count == 0 ? List.of() : executions(id, commands, indexes, count);
     RecentOutputs recent =
         requested.isEmpty()
             ? null
@@ -109,8 +110,8 @@ record MachinePass(
       call(machine, executions, indexes, outputs, entries, recent);
     }
     if (!requested.isEmpty()) {
-      remember(requested, entries, outputs, isNew, recent);
-      repeated.forEach((i, request) -> outputs[i] = find(request, entries.get(i)));
+      remember(requested, commands, outputs, isNew, recent);
+      repeated.forEach((i, request) -> outputs[i] = find(request, commands.entry(i)));
     }
   }
 
@@ -122,7 +123,7 @@ record MachinePass(
   /** Adds the executed requests to their table. A large output without a copy is not kept. */
   private void remember(
       Map<RequestId, Integer> requested,
-      List<Entry> entries,
+      Commands commands,
       @Nullable Object[] outputs,
       boolean isNew,
       @Nullable RecentOutputs recent) {
@@ -137,7 +138,7 @@ record MachinePass(
               .requests()
               .add(
                   request,
-                  fingerprintOf(entries.get(i)),
+                  fingerprintOf(commands.entry(i)),
                   time,
                   instance,
                   stored != null ? stored.output() : output,
@@ -145,20 +146,20 @@ record MachinePass(
         });
   }
 
-  private List<Execution> executions(int id, List<Entry> entries, int[] indexes, int count) {
+  private List<Execution> executions(int id, Commands commands, int[] indexes, int count) {
     List<Execution> executions = new ArrayList<>(count);
     Payloads payloads = new Payloads();
     int version = versions.of(id);
     Effects effects = machines.feed().effectsOf(id);
     for (int position = 0; position < count; position++) {
       int i = indexes[position];
-      Entry entry = entries.get(i);
+      Entry entry = commands.headers().get(i);
       executions.add(
           new Execution(
               group,
               instance,
               entry.node(),
-              count == 1 ? entry.payload() : payloads.of(entry),
+              count == 1 ? commands.entry(i).payload() : payloads.of(entry.bytes(), commands.offsetOf(i), commands.lengthOf(i)),
               now,
               version,
               marks.isDiskFull(),
@@ -221,15 +222,15 @@ record MachinePass(
     private @Nullable ByteBuffer whole;
 
     /** Returns the same as {@link Entry#payload}. */
-    ByteBuffer of(Entry entry) {
-      if (entry.length() == entry.bytes().length) {
-        return ByteBuffer.wrap(entry.bytes()).asReadOnlyBuffer();
+    ByteBuffer of(byte[] bytes, int offset, int length) {
+      if (length == bytes.length) {
+        return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
       }
-      if (whole == null || array != entry.bytes()) {
-        array = entry.bytes();
+      if (whole == null || array != bytes) {
+        array = bytes;
         whole = ByteBuffer.wrap(array).asReadOnlyBuffer();
       }
-      return whole.slice(entry.offset(), entry.length());
+      return whole.slice(offset, length);
     }
   }
 }

@@ -42,14 +42,21 @@ public final class RunEntry {
     return count;
   }
 
-  /** Adds the entries that the machine executes to a list. */
+  /** Adds one shared header for each value to a list, and notes the place of that value. */
   @NotInlined
-  static void unwrap(Entry run, SessionStep first, List<Entry> commands) {
+  static void unwrap(Entry run, SessionStep first, List<Entry> headers, int[] offsets) {
+    Entry header = first.unwrap(run, run.offset(), 0);
     int at = run.offset() + SessionStep.BYTES;
     for (int end = endOf(run, at); end >= 0; end = endOf(run, at)) {
-      commands.add(first.unwrap(run, at + Integer.BYTES, end - at - Integer.BYTES));
+      offsets[headers.size()] = at + Integer.BYTES;
+      headers.add(header);
       at = end;
     }
+  }
+
+  /** Returns the size of the value that begins at an index in the array of an entry. */
+  static int lengthAt(Entry run, int offset) {
+    return new ByteReader(run.bytes(), offset - Integer.BYTES).getInt();
   }
 
   /**
@@ -58,7 +65,7 @@ public final class RunEntry {
    */
   private static int endOf(Entry run, int at) {
     int room = run.offset() + run.length() - at - Integer.BYTES;
-    int length = room < 0 ? -1 : new ByteReader(run.bytes(), at).getInt();
+    int length = room < 0 ? -1 : lengthAt(run, at + Integer.BYTES);
     return length < 0 || length > room ? -1 : at + Integer.BYTES + length;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -53,7 +54,7 @@ final class CommandsTest {
     assertEquals(List.of(2, 3, 4, 5), failure.numbers());
     assertEquals(
         List.of("cd"),
-        skipped.stream().mapToObj(i -> text(commands.entries().get(i).payload())).toList());
+        skipped.stream().mapToObj(i -> text(commands.entry(i).payload())).toList());
   }
 
   @Test
@@ -75,11 +76,11 @@ final class CommandsTest {
     for (int length = 0; length < whole.length(); length++) {
       Entry cut = new Entry(1, 1, 1, Entry.RUN, 0, whole.bytes(), 0, length);
 
-      List<Entry> found = Commands.of(List.of(cut), List.of(Verdict.EXECUTE)).entries();
+      Commands found = Commands.of(List.of(cut), List.of(Verdict.EXECUTE));
 
       assertEquals(
           length < RunEntry.size(1, 2) ? List.of() : List.of("ab"),
-          found.stream().map(each -> text(each.payload())).toList());
+          IntStream.range(0, found.headers().size()).mapToObj(i -> text(found.entry(i).payload())).toList());
     }
   }
 }

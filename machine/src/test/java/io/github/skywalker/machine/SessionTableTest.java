@@ -53,7 +53,7 @@ final class SessionTableTest {
     table.expire(time);
     Commands commands = Commands.of(entries, Collections.nCopies(entries.size(), Verdict.EXECUTE));
     SessionTable.Pass pass = table.new Pass(++instance, time, commands);
-    Object[] outputs = new Object[commands.entries().size()];
+    Object[] outputs = new Object[commands.headers().size()];
     for (int i = 0; i < outputs.length; i++) {
       if (pass.due.verdicts().get(i) == Verdict.EXECUTE) {
         executed++;

@@ -45,7 +45,7 @@ public final class CatalogState {
   private final int self;
   private final NavigableMap<Integer, CatalogNode> nodes = new ConcurrentSkipListMap<>();
   private final NavigableMap<Integer, CatalogGroup> groups = new ConcurrentSkipListMap<>();
-  private final Map<String, Integer> ids = new ConcurrentHashMap<>();
+  private final Map<String, CatalogGroup> byName = new ConcurrentHashMap<>();
   private final Set<String> sortedNames = new ConcurrentSkipListSet<>(Layout.NAME_ORDER);
   private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
 
@@ -192,8 +192,7 @@ public final class CatalogState {
   }
 
   public @Nullable CatalogGroup group(String name) {
-    Integer id = ids.get(name);
-    return id == null ? null : groups.get(id);
+    return byName.get(name);
   }
 
   /**
@@ -260,7 +259,7 @@ public final class CatalogState {
   }
 
   public int namedGroups() {
-    return ids.size();
+    return byName.size();
   }
 
   int groupsOfType(String type) {
@@ -391,7 +390,7 @@ public final class CatalogState {
       count(before, -1);
       count(group, 1);
     }
-    if (id != Catalog.GROUP && ids.put(group.getName(), id) == null) {
+    if (id != Catalog.GROUP && byName.put(group.getName(), group) == null) {
       sortedNames.add(group.getName());
     }
     var unused = holds(group, self) ? own.add(id) : own.remove(id);
@@ -399,7 +398,9 @@ public final class CatalogState {
 
   void remove(CatalogGroup group) {
     Invariant.check(group.getId() != Catalog.GROUP, "The catalog deletes its own group");
-    if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
+    CatalogGroup named = byName.get(group.getName());
+    if (named != null && named.getId() == group.getId()) { // Otherwise a recovery has the name.
+      byName.remove(group.getName());
       sortedNames.remove(group.getName());
       group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
     }
