@@ -52,7 +52,7 @@ final class SitesBenchmark implements Closeable {
     progress.printf("%s: warm-up of %s with %s%n", system, Durations.show(time), layout);
     Path directory = Files.createTempDirectory(work.data(), "sites-");
     try (SiteCluster cluster = new SiteCluster(layout.roundTrip(), work)) {
-      cluster.startNodes(processes(layout.members()), directory);
+      cluster.startNodes(processes(cluster.processesFor(layout.members())), directory);
       long begun = System.nanoTime();
       while (System.nanoTime() - begun < time.toNanos()) {
         for (Call call : Call.values()) {
@@ -70,7 +70,7 @@ final class SitesBenchmark implements Closeable {
     Path directory = Files.createTempDirectory(work.data(), "sites-");
     try (SiteCluster cluster = new SiteCluster(layout.roundTrip(), work)) {
       Histogram link = cluster.calibrateLink();
-      cluster.startNodes(processes(layout.members()), directory);
+      cluster.startNodes(processes(cluster.processesFor(layout.members())), directory);
       Map<Call, List<Measurement>> calls = new EnumMap<>(Call.class);
       for (Call call : Call.values()) {
         calls.put(call, atEachRate(cluster, call));

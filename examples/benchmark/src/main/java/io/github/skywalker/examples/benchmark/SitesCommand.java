@@ -81,6 +81,11 @@ final class SitesCommand implements Callable<Integer> {
   int window = 8000;
 
   @Option(
+      names = "--client",
+      description = "a client at its own site makes these proposals; default: the master does")
+  boolean client;
+
+  @Option(
       names = "--value-bytes",
       paramLabel = "N",
       description = "size of each value; default ${DEFAULT-VALUE}")
@@ -109,6 +114,9 @@ final class SitesCommand implements Callable<Integer> {
     checkOptions();
     Workload work = workload(warmup, duration);
     Map<String, List<String>> systems = programs.commands(SkywalkerSite.class, PEERS);
+    if (client && systems.size() > 1) {
+      throw new IllegalArgumentException("--client measures only the library; omit --peer");
+    }
     if (peersOnly) {
       systems.remove(ComparedPrograms.LIBRARY);
     }
@@ -117,7 +125,7 @@ final class SitesCommand implements Callable<Integer> {
     }
     Files.createDirectories(work.data());
     LimitMeter.checkIsDisk(work.data());
-    SitesReport report = new SitesReport(rates, window);
+    SitesReport report = new SitesReport(rates, window, client);
     try {
       for (Map.Entry<String, List<String>> system : systems.entrySet()) {
         measure(system.getKey(), system.getValue(), work, report);
@@ -146,6 +154,9 @@ final class SitesCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
+    if (client && !managed) {
+      throw new IllegalArgumentException("--client needs --managed");
+    }
     checkEach("--members", members, 2, MAX_MEMBERS, "");
     checkEach("--rates", rates, 1, MAX_RATE, "");
     List<Long> millis = roundTrips.stream().map(Duration::toMillis).toList();
@@ -184,7 +195,7 @@ final class SitesCommand implements Callable<Integer> {
         before,
         measured,
         Workload.Mode.PROCESSES,
-        Workload.ProposeAt.MASTER,
+        client ? Workload.ProposeAt.CLIENT : Workload.ProposeAt.MASTER,
         Workload.Storage.JOURNAL,
         programs.data.toAbsolutePath().normalize(),
         0,

@@ -35,12 +35,13 @@ final class SitesCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged) throws IOException {
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged, boolean hasClient) throws IOException {
     assertEquals(
         0,
         execute(
             "--managed=" + isManaged,
+            "--client=" + hasClient,
             "--members=3",
             "--round-trips=20ms",
             "--rates=100",
@@ -58,6 +59,7 @@ final class SitesCommandTest {
       String millis = row.split(" \\| ", -1)[5];
       assertTrue(Double.parseDouble(millis.substring(0, millis.indexOf(','))) >= 19, row);
     }
+    assertEquals(hasClient, out.toString().contains("two round trips"), out::toString);
     try (Stream<Path> files = Files.list(data)) {
       assertEquals(List.of(), files.toList());
     }
@@ -74,6 +76,7 @@ final class SitesCommandTest {
           --duration=10ms   | --duration must be between 100ms and 24h; got 10ms
           --peer=aeron      | --peer: expected etcd or sofajraft; got aeron
           --peer=etcd       | --peer needs --peer-class-path
+          --client          | --client needs --managed
           --peers-only      | --peers-only needs --peer
           """)
   void aWrongOptionIsRefusedBeforeAnyNodeStarts(String option, String message) {

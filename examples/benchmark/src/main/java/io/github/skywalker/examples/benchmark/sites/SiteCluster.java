@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.sites;
 
+import org.jspecify.annotations.Nullable;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.Sample;
@@ -35,6 +36,10 @@ public final class SiteCluster implements Closeable {
   private final LinkProbe probe;
   private final Workload work;
   private final List<Endpoint> nodes = new ArrayList<>();
+
+  /** A client at its own site, which keeps the window full in place of the master. */
+  private @Nullable Endpoint client;
+
   private LoadTotals answers = LoadTotals.none(1);
 
   /**
@@ -56,9 +61,14 @@ public final class SiteCluster implements Closeable {
     return probe.measure(time);
   }
 
-  /** Starts one node in each process. */
+  /** Returns the number of processes for the members, and for the client if there is one. */
+  public int processesFor(int members) {
+    return members + (work.proposeAt() == Workload.ProposeAt.CLIENT ? 1 : 0);
+  }
+
+  /** Starts one node in each process. If there is a client, it gets the last process. */
   public void startNodes(List<ChildProcess> processes, Path directory) throws IOException {
-    List<Site> sites = Site.find(processes.size());
+    List<Site> sites = Site.find(processes.size() - processesFor(0));
     for (Site site : sites) {
       relay.forward(site.relayAddress(), site.nodeAddress(), longLink, longLink);
     }
@@ -67,21 +77,23 @@ public final class SiteCluster implements Closeable {
       Path own = directory.resolve("node-" + id);
       nodes.add(RemoteNode.open(processes.get(id - 1), id, words, work, own));
     }
+    if (processes.size() > sites.size()) {
+      client = RemoteNode.open(processes.get(sites.size()), processes.size(), words, work, directory);
+    }
   }
 
   /** Measures calls that start at a fixed rate per second. */
   public Measurement atRate(Call call, long rate) throws IOException {
-    return measure(call, 1, rate);
+    return measure(nodes.get(call.isAtMaster() ? 0 : 1), call, 1, rate);
   }
 
-  /** Measures proposals at the master that keep the window full. */
+  /** Measures proposals of the master or of the client that keep the window full. */
   public Measurement withFullWindow() throws IOException {
-    return measure(Call.PROPOSAL_AT_MASTER, work.window(), 0);
+    return measure(client != null ? client : nodes.get(0), Call.PROPOSAL_AT_MASTER, work.window(), 0);
   }
 
-  private Measurement measure(Call call, int lanes, long rate) throws IOException {
+  private Measurement measure(Endpoint node, Call call, int lanes, long rate) throws IOException {
     Endpoints.moveLeaderToFirst(nodes, LONGEST_ELECTION);
-    Endpoint node = nodes.get(call.isAtMaster() ? 0 : 1);
     node.begin(
         new Load(
             1,
@@ -123,6 +135,9 @@ public final class SiteCluster implements Closeable {
   public void close() throws IOException {
     try (relay;
         probe) {
+      if (client != null) {
+        nodes.add(client);
+      }
       // The master is last, so that no other node has to take over.
       Collections.reverse(nodes);
       Endpoints.close(nodes);

@@ -37,9 +37,16 @@ public final class SitesReport {
 
   private final List<Long> rates;
   private final int window;
+  private final boolean hasClient;
   private final List<Entry> entries = new ArrayList<>();
 
-  public SitesReport(List<Long> rates, int window) {
+  /**
+   * Creates an empty report.
+   *
+   * @param hasClient whether a client at its own site fills the window, which takes two round trips
+   */
+  public SitesReport(List<Long> rates, int window, boolean hasClient) {
+    this.hasClient = hasClient;
     this.rates = rates;
     this.window = window;
   }
@@ -87,15 +94,15 @@ public final class SitesReport {
   }
 
   private void printThroughput(PrintWriter out) {
-    out.printf(Locale.ROOT, "Throughput with %,d proposals in flight at the master:%n%n", window);
+    out.printf(Locale.ROOT, "Throughput with %,d proposals in flight at %s:%n%n", window, hasClient ? "a client with its own site" : "the master");
     out.println(
         LAYOUT_HEADINGS
             + " measured round trip: p50, p99 ms | proposals a second |"
-            + " share of in flight / round trip |");
+            + " share of in flight / " + (hasClient ? "two round trips |" : "round trip |"));
     out.println(LAYOUT_ALIGNMENT + "---|---:|---:|");
     for (Entry entry : entries) {
       Measurement full = entry.fullWindow();
-      double highestRate = window * NANOS_PER_SECOND / entry.roundTripNanos();
+      double highestRate = window * NANOS_PER_SECOND / entry.roundTripNanos() / (hasClient ? 2 : 1);
       out.printf(
           Locale.ROOT,
           "%s %s | %,.0f%s | %.2f |%n",

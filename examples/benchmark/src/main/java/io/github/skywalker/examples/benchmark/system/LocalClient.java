@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** A client of a managed cluster in this process. */
-final class LocalClient extends ClientEndpoint {
+public final class LocalClient extends ClientEndpoint {
 
   private final Client client;
   private final List<Proposer> groups;
 
-  LocalClient(List<String> addresses, Workload work) throws IOException {
+  public LocalClient(List<String> addresses, Workload work) throws IOException {
     super(work.groups());
     this.client = Client.connect(addresses.toArray(String[]::new));
     this.groups =

@@ -23,7 +23,7 @@ final class SitesReportTest {
     Histogram link = millis(40, 1);
     Histogram latencies = millis(44, 90);
     latencies.add(millis(80, 10));
-    SitesReport report = new SitesReport(List.of(20L, 5000L), 8000);
+    SitesReport report = new SitesReport(List.of(20L, 5000L), 8000, false);
     report.add(
         new SitesReport.Entry(
             "skywalker",
