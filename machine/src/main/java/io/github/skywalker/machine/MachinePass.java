@@ -159,7 +159,9 @@ record MachinePass(
               group,
               instance,
               entry.node(),
-              count == 1 ? commands.entry(i).payload() : payloads.of(entry.bytes(), commands.offsetOf(i), commands.lengthOf(i)),
+              count == 1
+                  ? commands.entry(i).payload()
+                  : payloads.of(entry.bytes(), commands.offsetOf(i), commands.lengthOf(i)),
               now,
               version,
               marks.isDiskFull(),

@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +9,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,8 +53,7 @@ final class CommandsTest {
 
     assertEquals(List.of(2, 3, 4, 5), failure.numbers());
     assertEquals(
-        List.of("cd"),
-        skipped.stream().mapToObj(i -> text(commands.entry(i).payload())).toList());
+        List.of("cd"), skipped.stream().mapToObj(i -> text(commands.entry(i).payload())).toList());
   }
 
   @Test
@@ -80,7 +79,9 @@ final class CommandsTest {
 
       assertEquals(
           length < RunEntry.size(1, 2) ? List.of() : List.of("ab"),
-          IntStream.range(0, found.headers().size()).mapToObj(i -> text(found.entry(i).payload())).toList());
+          IntStream.range(0, found.headers().size())
+              .mapToObj(i -> text(found.entry(i).payload()))
+              .toList());
     }
   }
 }

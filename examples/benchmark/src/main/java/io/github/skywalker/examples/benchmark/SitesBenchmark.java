@@ -57,8 +57,8 @@ final class SitesBenchmark implements Closeable {
       while (System.nanoTime() - begun < time.toNanos()) {
         for (Call call : Call.values()) {
           cluster.atRate(call, Collections.max(rates));
+          cluster.withFullWindow(); // Only this load is limited by the processor.
         }
-        cluster.withFullWindow();
       }
     } finally {
       Run.delete(directory);

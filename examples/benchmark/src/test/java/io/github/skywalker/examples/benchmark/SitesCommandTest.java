@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Performs a short run, which fails if replicas differ, or lack a proposal. */
 @Tag("extended")
@@ -36,7 +35,8 @@ final class SitesCommandTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "true, true"})
-  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged, boolean hasClient) throws IOException {
+  void everyCallCrossesADelayedLinkAndTheFilesAreDeleted(boolean isManaged, boolean hasClient)
+      throws IOException {
     assertEquals(
         0,
         execute(

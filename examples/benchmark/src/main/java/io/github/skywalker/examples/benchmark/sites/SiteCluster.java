@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark.sites;
 
-import org.jspecify.annotations.Nullable;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.Sample;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One group whose members reach each other only through a {@link Relay}. The first node is the
@@ -78,7 +78,8 @@ public final class SiteCluster implements Closeable {
       nodes.add(RemoteNode.open(processes.get(id - 1), id, words, work, own));
     }
     if (processes.size() > sites.size()) {
-      client = RemoteNode.open(processes.get(sites.size()), processes.size(), words, work, directory);
+      client =
+          RemoteNode.open(processes.get(sites.size()), processes.size(), words, work, directory);
     }
   }
 
@@ -89,7 +90,8 @@ public final class SiteCluster implements Closeable {
 
   /** Measures proposals of the master or of the client that keep the window full. */
   public Measurement withFullWindow() throws IOException {
-    return measure(client != null ? client : nodes.get(0), Call.PROPOSAL_AT_MASTER, work.window(), 0);
+    return measure(
+        client != null ? client : nodes.get(0), Call.PROPOSAL_AT_MASTER, work.window(), 0);
   }
 
   private Measurement measure(Endpoint node, Call call, int lanes, long rate) throws IOException {

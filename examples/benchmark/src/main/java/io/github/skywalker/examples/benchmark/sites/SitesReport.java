@@ -94,11 +94,16 @@ public final class SitesReport {
   }
 
   private void printThroughput(PrintWriter out) {
-    out.printf(Locale.ROOT, "Throughput with %,d proposals in flight at %s:%n%n", window, hasClient ? "a client with its own site" : "the master");
+    out.printf(
+        Locale.ROOT,
+        "Throughput with %,d proposals in flight at %s:%n%n",
+        window,
+        hasClient ? "a client with its own site" : "the master");
     out.println(
         LAYOUT_HEADINGS
             + " measured round trip: p50, p99 ms | proposals a second |"
-            + " share of in flight / " + (hasClient ? "two round trips |" : "round trip |"));
+            + " share of in flight / "
+            + (hasClient ? "two round trips |" : "round trip |"));
     out.println(LAYOUT_ALIGNMENT + "---|---:|---:|");
     for (Entry entry : entries) {
       Measurement full = entry.fullWindow();

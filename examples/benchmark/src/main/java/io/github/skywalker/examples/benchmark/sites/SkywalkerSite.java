@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.benchmark.sites;
 
-import io.github.skywalker.examples.benchmark.system.LocalClient;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
+import io.github.skywalker.examples.benchmark.system.LocalClient;
 import io.github.skywalker.examples.benchmark.system.LocalNode;
 import io.github.skywalker.examples.benchmark.system.NodeProcess;
 import java.io.IOException;
