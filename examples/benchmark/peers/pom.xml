@@ -181,6 +181,15 @@
         <peers.systems>etcd,rheakv</peers.systems>
       </properties>
     </profile>
+    <!-- Compares them under the workloads of YCSB. -->
+    <profile>
+      <id>ycsb</id>
+      <properties>
+        <jraft.version>${rheakv.version}</jraft.version>
+        <peers.command>ycsb</peers.command>
+        <peers.systems>etcd,rheakv</peers.systems>
+      </properties>
+    </profile>
     <!-- Compares the change feed with the watch of etcd. -->
     <profile>
       <id>feed</id>

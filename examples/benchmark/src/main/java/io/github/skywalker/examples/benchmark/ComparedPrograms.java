@@ -47,7 +47,7 @@ final class ComparedPrograms {
       paramLabel = "SYSTEM",
       split = ",",
       description =
-          "other systems: etcd; for store compare and store steady also rheakv; for sites and"
+          "other systems: etcd; for store compare, store steady and ycsb also rheakv; for sites and"
               + " groups sofajraft; for locks also curator")
   private @Nullable List<String> peers;
 

@@ -38,7 +38,9 @@ import picocli.CommandLine.Option;
       SitesCommand.class,
       StoreCommand.class,
       TableCommand.class,
-      ThreadsCommand.class
+      TablesCommand.class,
+      ThreadsCommand.class,
+      YcsbCommand.class
     },
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
+import io.github.skywalker.examples.benchmark.store.ShardNode;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.client.Client;
@@ -77,7 +78,7 @@ final class QueriesCommand implements Callable<Integer> {
     LimitMeter.checkIsDisk(Files.createDirectories(data));
     Path directory = Files.createTempDirectory(data.toAbsolutePath(), "queries-");
     try (Closer nodes = Closer.create();
-        Client client = Client.connect(ShardsCommand.startNodes(directory, javaOptions, nodes))) {
+        Client client = Client.connect(ShardNode.startAll(ShardNode.class, javaOptions, directory, nodes))) {
       QueryComparison single = QueryComparison.ofGroup(client, window);
       QueryComparison shards = QueryComparison.ofShards(client, count, window);
       for (long left = warmup.dividedBy(duration); left > 0; left--) {

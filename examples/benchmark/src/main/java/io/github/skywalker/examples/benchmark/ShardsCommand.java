@@ -9,14 +9,11 @@ import io.github.skywalker.examples.benchmark.store.ShardComparison;
 import io.github.skywalker.examples.benchmark.store.ShardComparison.Route;
 import io.github.skywalker.examples.benchmark.store.ShardComparison.State;
 import io.github.skywalker.examples.benchmark.store.ShardNode;
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
-import io.github.skywalker.examples.benchmark.system.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -87,37 +84,14 @@ final class ShardsCommand implements Callable<Integer> {
     for (State state : State.values()) {
       Path directory = Files.createTempDirectory(data.toAbsolutePath(), "shards-");
       try (Closer nodes = Closer.create();
-          Client client = Client.connect(startNodes(directory, javaOptions, nodes))) {
+          Client client =
+              Client.connect(ShardNode.startAll(ShardNode.class, javaOptions, directory, nodes))) {
         measure(state, new ShardComparison(client, state, count, tenants, window));
       } finally {
         Run.delete(directory);
       }
     }
     return CommandLine.ExitCode.OK;
-  }
-
-  /** Starts a cluster, and returns its addresses. */
-  static String[] startNodes(Path directory, List<String> javaOptions, Closer closer)
-      throws IOException {
-    List<String> addresses = FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
-    List<ChildProcess> nodes = new ArrayList<>();
-    for (String address : addresses) {
-      List<String> command = new ArrayList<>(ChildProcess.java());
-      command.addAll(javaOptions);
-      command.addAll(
-          List.of(
-              ShardNode.class.getName(),
-              directory.resolve("node-" + nodes.size()).toString(),
-              address));
-      command.addAll(addresses);
-      ChildProcess node = ChildProcess.start(command);
-      closer.register(node::kill);
-      nodes.add(node);
-    }
-    for (ChildProcess node : nodes) {
-      node.ask("ready?");
-    }
-    return addresses.toArray(String[]::new);
   }
 
   /** Each route goes first in every second round, so that a trend favours neither. */

@@ -7,6 +7,8 @@ import java.util.Locale;
 final class Svg {
 
   private static final int ROW = 18;
+  private static final int BAR = 14;
+  private static final int GAP = 6;
   private static final List<String> COLOURS =
       List.of("#1f77b4", "#d62728", "#2ca02c", "#9467bd", "#ff7f0e", "#8c564b", "#17becf");
 
@@ -49,6 +51,14 @@ final class Svg {
     add(
         "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
         points, colour(series));
+  }
+
+  /** Adds a horizontal bar of a series on the line of a text, and a label after it. */
+  void bar(int x, int y, double length, int series, String label) {
+    add(
+        "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\"/>",
+        x, y - BAR + 3, length, BAR, colour(series));
+    text(x + length + GAP, y, "start", label);
   }
 
   /** Adds the row of a series to a legend with an upper left corner. */

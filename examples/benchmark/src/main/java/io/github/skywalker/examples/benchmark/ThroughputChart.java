@@ -15,7 +15,6 @@ final class ThroughputChart {
   private static final int LEFT = 140;
   private static final int LONGEST_BAR = 490;
   private static final int ROW = 20;
-  private static final int BAR = 14;
   private static final int GAP = 6;
 
   private ThroughputChart() {}
@@ -40,11 +39,12 @@ final class ThroughputChart {
         double best = Math.max(1, Collections.max(each.getValue().values()));
         double length = LONGEST_BAR * rate.getValue() / best;
         svg.text(LEFT - GAP, y, "end", rate.getKey());
-        svg.add(
-            "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\"/>",
-            LEFT, y - BAR + 3, length, BAR, Svg.colour(systems.indexOf(rate.getKey())));
-        svg.text(
-            LEFT + length + GAP, y, "start", String.format(Locale.ROOT, "%,.0f", rate.getValue()));
+        svg.bar(
+            LEFT,
+            y,
+            length,
+            systems.indexOf(rate.getKey()),
+            String.format(Locale.ROOT, "%,.0f", rate.getValue()));
       }
     }
     return svg.end();

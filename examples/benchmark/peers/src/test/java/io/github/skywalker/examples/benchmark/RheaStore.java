@@ -25,22 +25,38 @@ import java.util.concurrent.CompletableFuture;
 final class RheaStore implements Store {
   private final RheaKVStore client;
 
+  /** The work of a process, which prints its answers to a stream. */
+  interface Program {
+    void run(PrintStream answers) throws IOException;
+  }
+
   private RheaStore(Path directory, List<Closeable> servers) throws IOException {
+    client = connect(directory, servers);
+  }
+
+  /** Starts three servers, and returns their client. */
+  static RheaKVStore connect(Path directory, List<Closeable> servers) throws IOException {
     RheaKVStoreOptions options =
         options(StoreWorker.startServers(RheaStore.class, directory, servers));
     RegionRouteTableOptions route = new RegionRouteTableOptions();
     route.setRegionId(Constants.DEFAULT_REGION_ID);
     route.setInitialServerList(options.getInitialServerList());
     options.getPlacementDriverOptions().setRegionRouteTableOptionsList(List.of(route));
-    client = start(options);
+    return start(options);
   }
 
   public static void main(String[] arguments) {
+    exitAfter(
+        answers ->
+            StoreWorker.serve(RheaStore::new, RheaStore::startServer, List.of(arguments), answers));
+  }
+
+  static void exitAfter(Program program) {
     PrintStream answers = System.out;
     System.setOut(System.err); // SOFAJRaft also prints to the standard output.
     // Without an exit, some threads of SOFAJRaft would keep the process alive.
     try {
-      StoreWorker.serve(RheaStore::new, RheaStore::startServer, List.of(arguments), answers);
+      program.run(answers);
       System.exit(0);
     } catch (IOException | RuntimeException | LinkageError failure) {
       failure.printStackTrace();
@@ -90,14 +106,15 @@ final class RheaStore implements Store {
           puts.size() == 1
               ? client.put(puts.get(0).key(), puts.get(0).value())
               : client.put(puts.stream().map(put -> new KVEntry(put.key(), put.value())).toList());
-      return answer.thenAccept(
-          isStored -> {
-            if (!isStored) {
-              throw new IllegalStateException("RheaKV has refused a put");
-            }
-          });
+      return answer.thenAccept(RheaStore::checkIsStored);
     } catch (RuntimeException noLeader) {
       return CompletableFuture.failedFuture(noLeader);
+    }
+  }
+
+  static void checkIsStored(boolean isStored) {
+    if (!isStored) {
+      throw new IllegalStateException("RheaKV has refused a put");
     }
   }
 

@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.benchmark.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
 
+import com.google.common.io.Closer;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
@@ -13,6 +15,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
+import io.github.skywalker.examples.benchmark.system.FreePorts;
 import io.github.skywalker.examples.benchmark.system.ManagedNodes;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
@@ -24,21 +27,62 @@ import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
-/** The process of a node in a {@link ShardComparison} or a {@link QueryComparison}. */
+/** The process of a node with shards. Its own main method serves a {@link ShardComparison} or a {@link QueryComparison}. */
 public final class ShardNode {
   private ShardNode() {}
+
+  /** Starts three processes whose main method calls {@link #serve}, and returns their addresses. */
+  public static String[] startAll(
+      Class<?> main, List<String> javaOptions, Path directory, Closer closer) throws IOException {
+    List<String> addresses = FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<ChildProcess> nodes = new ArrayList<>();
+    for (String address : addresses) {
+      List<String> command = new ArrayList<>(ChildProcess.java());
+      command.addAll(javaOptions);
+      command.addAll(
+          List.of(main.getName(), directory.resolve("node-" + nodes.size()).toString(), address));
+      command.addAll(addresses);
+      ChildProcess node = ChildProcess.start(command);
+      closer.register(node::kill);
+      nodes.add(node);
+    }
+    for (ChildProcess node : nodes) {
+      node.ask("ready?");
+    }
+    return addresses.toArray(String[]::new);
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    serve(arguments, ShardNode::types);
+  }
+
+  private static Map<String, GroupType> types(RocksEngine engine, Path directory) {
+    Map<String, GroupType> types = new HashMap<>();
+    types.put(QueryComparison.TYPE, group -> group.machine(new QueryComparison.Echo()));
+    for (ShardComparison.State state : ShardComparison.State.values()) {
+      types.put(state.name(), typeOf(state, engine, directory));
+    }
+    return types;
+  }
 
   /**
    * Runs a node until its standard input ends. It answers each line when the cluster is complete.
    *
    * @param arguments the data directory, the own address, and the addresses of all nodes
+   * @param types returns the group types by their names, for the engine and the data directory
    */
-  public static void main(String[] arguments) throws IOException {
+  public static void serve(
+      String[] arguments, BiFunction<RocksEngine, Path, Map<String, GroupType>> types)
+      throws IOException {
     Path directory = Path.of(arguments[0]);
     String[] all = Arrays.copyOfRange(arguments, 2, arguments.length);
     try (RocksEngine engine = RocksEngine.builder().build()) {
@@ -47,14 +91,12 @@ public final class ShardNode {
               .address(arguments[1])
               .join(all)
               .foundingDelay(Duration.ZERO)
-              .maxClients(1)
-              .groupType(QueryComparison.TYPE, group -> group.machine(new QueryComparison.Echo()))
-              .clientsMayCreate(QueryComparison.TYPE, Catalog.MAX_GROUPS);
-      for (ShardComparison.State state : ShardComparison.State.values()) {
-        managed
-            .groupType(state.name(), typeOf(state, engine, directory))
-            .clientsMayCreate(state.name(), Catalog.MAX_GROUPS);
-      }
+              .maxClients(1);
+      types
+          .apply(engine, directory)
+          .forEach(
+              (name, type) ->
+                  managed.groupType(name, type).clientsMayCreate(name, Catalog.MAX_GROUPS));
       try (Node node =
           PaxosNode.start(
               NodeOptions.builder().managed(managed.build()).dataDirectory(directory).build())) {

@@ -151,7 +151,7 @@ public final class StoreWorker implements Target {
   }
 
   /** Returns the processor time of the client and the servers. */
-  static long cpuNanos() {
+  public static long cpuNanos() {
     ProcessHandle self = ProcessHandle.current();
     return Stream.concat(Stream.of(self), self.children())
         .flatMap(process -> process.info().totalCpuDuration().stream())

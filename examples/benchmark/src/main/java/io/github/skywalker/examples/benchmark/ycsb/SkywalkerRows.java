@@ -1,0 +1,96 @@
+package io.github.skywalker.examples.benchmark.ycsb;
+
+import com.google.common.io.Closer;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Shards;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.examples.benchmark.meter.Waiting;
+import io.github.skywalker.examples.benchmark.store.ShardComparison.State;
+import io.github.skywalker.examples.benchmark.store.ShardNode;
+import io.github.skywalker.machine.rocksdb.RocksEngine;
+import io.github.skywalker.machine.rocksdb.RocksGroupType;
+import io.github.skywalker.machine.tables.RocksTableMachine;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The library in a {@link YcsbWorker}: three nodes, and a client with shards for each layout. */
+public final class SkywalkerRows {
+  /** The layout of {@link UserTable}. */
+  public static final String TABLES = "records and tables";
+
+  /** The layout of {@link ByteTable}. */
+  public static final String BYTES = "hand-written bytes";
+
+  private static final int REPLICAS = 3;
+
+  private SkywalkerRows() {}
+
+  /** Runs the worker. The arguments are a {@link State}, the number of shards, and its own ones. */
+  public static void main(String[] arguments) throws IOException {
+    State state = State.valueOf(arguments[0]);
+    int count = Integer.parseInt(arguments[1]);
+    YcsbWorker.serve(
+        (directory, started) -> start(state, count, directory, started),
+        List.of(arguments).subList(2, arguments.length),
+        System.out);
+  }
+
+  private static Map<String, YcsbWorker.Layout> start(
+      State state, int count, Path directory, List<Closeable> started) throws IOException {
+    Closer processes = Closer.create();
+    started.add(processes);
+    List<String> options =
+        new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    options.add("-Djava.io.tmpdir=" + directory); // A killed node leaves RocksDB's library there.
+    Client client = Client.connect(ShardNode.startAll(Node.class, options, directory, processes));
+    processes.register(client::close);
+    return Map.of(
+        TABLES,
+        () -> new UserTable.Caller(UserTable.SERVICE.on(create(client, tablesIn(state), count))),
+        BYTES,
+        () -> new ByteTable.Caller(create(client, bytesIn(state), count)));
+  }
+
+  private static Shards create(Client client, String type, int count) throws IOException {
+    Shards shards = client.shards(type);
+    Waiting.result("The creation of the shards", shards.create(type, count, REPLICAS));
+    return shards;
+  }
+
+  private static String tablesIn(State state) {
+    return "tables-" + state;
+  }
+
+  private static String bytesIn(State state) {
+    return "bytes-" + state;
+  }
+
+  /** The process of a node. */
+  public static final class Node {
+    private Node() {}
+
+    public static void main(String[] arguments) throws IOException {
+      ShardNode.serve(arguments, Node::types);
+    }
+
+    private static Map<String, GroupType> types(RocksEngine engine, Path directory) {
+      return Map.of(
+          tablesIn(State.MEMORY),
+          group -> group.machine(UserTable::new),
+          tablesIn(State.ROCKSDB),
+          RocksGroupType.of(
+              engine,
+              directory.resolve("tables"),
+              database -> new RocksTableMachine(database, UserTable::new)),
+          bytesIn(State.MEMORY),
+          group -> group.machine(ByteTable.InMemory::new),
+          bytesIn(State.ROCKSDB),
+          RocksGroupType.of(engine, directory.resolve("bytes"), ByteTable.OnDisk::new));
+    }
+  }
+}
