@@ -93,7 +93,6 @@
 
     <!-- Dependencies of the library. -->
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>3.3.0</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <leveldb.version>0.12</leveldb.version>
     <leveldbjni.version>1.8</leveldbjni.version>
@@ -221,16 +220,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>tools.jackson.core</groupId>
-        <artifactId>jackson-core</artifactId>
-        <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>tools.jackson.dataformat</groupId>
-        <artifactId>jackson-dataformat-cbor</artifactId>
-        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.profiler</groupId>

@@ -26,14 +26,6 @@
       <artifactId>skywalker-typed</artifactId>
     </dependency>
     <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-cbor</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-paxos</artifactId>
       <scope>test</scope>

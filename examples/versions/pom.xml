@@ -68,7 +68,6 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <configuration>
             <systemPropertyVariables>
-              <jackson.version>${jackson.version}</jackson.version>
               <netty.version>${netty.version}</netty.version>
               <protobuf.version>${protobuf.version}</protobuf.version>
             </systemPropertyVariables>
@@ -94,7 +93,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <jackson.version>${jackson.version}</jackson.version>
             <netty.version>${netty.version}</netty.version>
             <protobuf.version>${protobuf.version}</protobuf.version>
           </systemPropertyVariables>

@@ -14,13 +14,12 @@
   <artifactId>skywalker-versions-oldest</artifactId>
 
   <name>Skywalker with the oldest dependencies</name>
-  <description>Tests a cluster with the oldest supported versions of Jackson, Netty and protobuf.</description>
+  <description>Tests a cluster with the oldest supported versions of Netty and protobuf.</description>
 
   <properties>
     <dependenciesToScan>io.github.skywalker:skywalker-versions</dependenciesToScan>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <jackson.version>3.1.1</jackson.version>
     <!-- The version that Spring Boot 3.0 brings. -->
     <netty.version>4.1.85.Final</netty.version>
     <protobuf.version>${protobuf.oldest.version}</protobuf.version>
@@ -53,18 +52,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-records</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-records</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -79,11 +66,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <configuration>
             <includes>
-              <include>**/RecordVectorsTest.java</include>
               <include>**/VersionsTest.java</include>
             </includes>
             <systemPropertyVariables>
-              <jackson.version>${jackson.version}</jackson.version>
               <netty.version>${netty.version}</netty.version>
               <protobuf.version>${protobuf.version}</protobuf.version>
             </systemPropertyVariables>
@@ -97,11 +82,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <includes>
-            <include>**/RecordVectorsTest.java</include>
             <include>**/VersionsTest.java</include>
           </includes>
           <systemPropertyVariables>
-            <jackson.version>${jackson.version}</jackson.version>
             <netty.version>${netty.version}</netty.version>
             <protobuf.version>${protobuf.version}</protobuf.version>
           </systemPropertyVariables>

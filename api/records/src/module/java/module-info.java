@@ -2,8 +2,6 @@
 module io.github.skywalker.api.records {
   requires transitive io.github.skywalker.api;
   requires transitive io.github.skywalker.api.typed;
-  requires tools.jackson.core;
-  requires tools.jackson.dataformat.cbor;
   requires static org.jspecify;
 
   exports io.github.skywalker.api.records;

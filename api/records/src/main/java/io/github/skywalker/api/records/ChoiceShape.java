@@ -1,6 +1,5 @@
 package io.github.skywalker.api.records;
 
-import io.github.skywalker.api.records.Items.Fields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shape of a sealed interface, or of all commands or queries of a service. The item has one
+ * The shape of a sealed interface, or of all commands or queries of a service. It is a map with one
  * field, with the stored name of the record or enum.
  */
 final class ChoiceShape implements Shape {
@@ -38,29 +37,35 @@ final class ChoiceShape implements Shape {
   }
 
   @Override
-  public Object write(Object value, Writing writing) {
+  public void write(Object value, CborWriter out) {
     Part member =
         partOf(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
-    writing.uses(member.since());
+    out.uses(member.since());
     try {
-      return new Fields(List.of(member.name()), List.of(writing.write(member.shape(), value)));
+      out.beginFields(1);
+      out.text(member.name());
+      out.write(member.shape(), value);
+      out.end();
     } catch (Mismatch mismatch) {
       throw mismatch.in(member.name());
     }
   }
 
   @Override
-  public @Nullable Object read(Object item) {
-    Fields given = Items.as(Fields.class, item);
-    if (given.names().size() != 1) {
-      throw new Mismatch("expected the name of one type, and found " + given.names().size());
+  public @Nullable Object read(CborReader in) {
+    int names = in.beginFields();
+    if (names != 1) {
+      throw new Mismatch("expected the name of one type, and found " + names);
     }
-    Part member = byName.get(given.names().get(0));
+    String name = in.text();
+    Part member = byName.get(name);
     if (member == null) {
-      throw Shapes.unknown("type", given.names().get(0));
+      throw Shapes.unknown("type", name);
     }
     try {
-      return member.shape().read(given.values().get(0));
+      Object value = member.shape().read(in);
+      in.end();
+      return value;
     } catch (Mismatch mismatch) {
       throw mismatch.in(member.name());
     }

@@ -1,16 +1,13 @@
 package io.github.skywalker.api.records;
 
-import static io.github.skywalker.api.records.Items.as;
-
+import io.github.skywalker.api.records.CborWriter.Element;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +17,25 @@ import org.jspecify.annotations.Nullable;
 final class Containers {
   private Containers() {}
 
-  /** The item is null, or that of the content. */
+  /** Null, or the content. */
   record OfOptional(Shape content) implements Shape {
     @Override
-    public Object write(Object value, Writing writing) {
+    public void write(Object value, CborWriter out) {
       Optional<?> optional = Shapes.cast(Optional.class, value);
-      return optional.isEmpty() ? Items.NULL : writing.write(content, optional.get());
+      if (optional.isEmpty()) {
+        out.nothing();
+      } else {
+        out.write(content, optional.get());
+      }
     }
 
     @Override
-    public Object read(Object item) {
-      return item == Items.NULL ? Optional.empty() : Optional.ofNullable(content.read(item));
+    public Object read(CborReader in) {
+      if (in.peek() != Items.Kind.NULL) {
+        return Optional.ofNullable(content.read(in));
+      }
+      in.nothing();
+      return empty();
     }
 
     @Override
@@ -40,7 +45,12 @@ final class Containers {
 
     @Override
     public Object empty() {
-      return Items.NULL;
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean isEmpty(@Nullable Object value) {
+      return value instanceof Optional<?> optional && optional.isEmpty();
     }
 
     @Override
@@ -49,42 +59,41 @@ final class Containers {
     }
   }
 
-  /** A list or a set. The item is an array, which is sorted for a set. */
+  /** A list or a set. It is an array, which is sorted for a set. */
   record OfElements(boolean isSet, Shape element) implements Shape {
     @Override
-    public Object write(Object value, Writing writing) {
-      Collection<?> elements = Shapes.cast(Collection.class, value);
-      List<Object> items = new ArrayList<>();
-      for (Object each : elements) {
-        writing.limits().count();
-        items.add(writing.write(element, each));
+    public void write(Object value, CborWriter out) {
+      Collection<?> collection = Shapes.cast(Collection.class, value);
+      int size = collection.size();
+      out.beginArray(size);
+      List<Element> unsorted = new ArrayList<>(isSet ? size : 0);
+      int written = 0;
+      for (Object each : collection) {
+        int start = out.size();
+        out.write(element, each);
+        written++;
+        if (isSet && size > 1) {
+          unsorted.add(new Element(out.itemOf(each, start), start, out.size()));
+        }
       }
-      return isSet ? sorted(items, item -> item) : items;
+      checkUnchanged(size, written);
+      out.sort(unsorted);
+      out.end();
     }
 
     @Override
-    public Object read(Object item) {
-      List<?> items = as(List.class, item);
-      if (items.isEmpty()) { // Shared, because an empty field takes no bytes.
-        return isSet ? Collections.emptySet() : Collections.emptyList();
+    public Object read(CborReader in) {
+      @Nullable Object[] elements = new Object[in.beginArray()];
+      for (int i = 0; i < elements.length; i++) {
+        elements[i] = element.read(in);
       }
-      return isSet ? setOf(items) : listOf(items);
-    }
-
-    private List<?> listOf(List<?> items) {
-      List<@Nullable Object> elements = new ArrayList<>(items.size());
-      for (Object each : items) {
-        elements.add(element.read(each));
+      in.end();
+      if (elements.length == 0) {
+        return empty();
       }
-      return Collections.unmodifiableList(elements);
-    }
-
-    private Set<?> setOf(List<?> items) {
-      DecodedMap map = new DecodedMap(element, items.size());
-      for (Object each : items) {
-        map.append(each, null);
-      }
-      return Collections.unmodifiableSet(map.keySet());
+      return isSet
+          ? Collections.unmodifiableSet(new DecodedMap(element, elements, elements).keySet())
+          : Collections.unmodifiableList(Arrays.asList(elements));
     }
 
     @Override
@@ -94,7 +103,12 @@ final class Containers {
 
     @Override
     public Object empty() {
-      return List.of();
+      return isSet ? Collections.emptySet() : Collections.emptyList();
+    }
+
+    @Override
+    public boolean isEmpty(@Nullable Object value) {
+      return value instanceof Collection<?> collection && collection.isEmpty();
     }
 
     @Override
@@ -103,32 +117,44 @@ final class Containers {
     }
   }
 
-  /** The item is an array of pairs, sorted by their keys. So a key can have any type. */
+  /** An array of pairs, sorted by their keys. So a key can have any type. */
   record OfMap(Shape key, Shape content) implements Shape {
     @Override
-    public Object write(Object value, Writing writing) {
+    public void write(Object value, CborWriter out) {
       Map<?, ?> map = Shapes.cast(Map.class, value);
-      List<Object> pairs = new ArrayList<>();
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        writing.limits().count();
-        pairs.add(
-            List.of(writing.write(key, entry.getKey()), writing.write(content, entry.getValue())));
-      }
-      return sorted(pairs, pair -> Items.tuple(pair, 2).get(0));
+      int size = map.size();
+      out.beginArray(size);
+      List<Element> pairs = new ArrayList<>(size);
+      map.forEach((itsKey, itsValue) -> pairs.add(writePair(itsKey, itsValue, out)));
+      checkUnchanged(size, pairs.size());
+      out.sort(pairs);
+      out.end();
+    }
+
+    private Element writePair(@Nullable Object itsKey, @Nullable Object itsValue, CborWriter out) {
+      int start = out.size();
+      out.beginArray(2);
+      int startOfKey = out.size();
+      out.write(key, itsKey);
+      Object item = out.itemOf(itsKey, startOfKey);
+      out.write(content, itsValue);
+      out.end();
+      return new Element(item, start, out.size());
     }
 
     @Override
-    public Object read(Object item) {
-      List<?> pairs = as(List.class, item);
-      if (pairs.isEmpty()) {
-        return Collections.emptyMap();
+    public Object read(CborReader in) {
+      int size = in.beginArray();
+      @Nullable Object[] keys = new Object[size];
+      @Nullable Object[] values = new Object[size];
+      for (int i = 0; i < size; i++) {
+        in.beginTuple(2);
+        keys[i] = key.read(in);
+        values[i] = content.read(in);
+        in.end();
       }
-      DecodedMap map = new DecodedMap(key, pairs.size());
-      for (Object each : pairs) {
-        List<?> pair = Items.tuple(each, 2);
-        map.append(pair.get(0), content.read(pair.get(1)));
-      }
-      return Collections.unmodifiableMap(map);
+      in.end();
+      return size == 0 ? empty() : Collections.unmodifiableMap(new DecodedMap(key, keys, values));
     }
 
     @Override
@@ -138,7 +164,12 @@ final class Containers {
 
     @Override
     public Object empty() {
-      return List.of();
+      return Collections.emptyMap();
+    }
+
+    @Override
+    public boolean isEmpty(@Nullable Object value) {
+      return value instanceof Map<?, ?> map && map.isEmpty();
     }
 
     @Override
@@ -147,15 +178,9 @@ final class Containers {
     }
   }
 
-  /** Two arrays with the same content are different in Java, and would have no fixed order. */
-  private static List<Object> sorted(List<Object> items, UnaryOperator<Object> keyOf) {
-    Comparator<Object> order = Comparator.comparing(keyOf, Items::compare);
-    items.sort(order);
-    for (int i = 1; i < items.size(); i++) {
-      if (order.compare(items.get(i - 1), items.get(i)) == 0) {
-        throw new Mismatch("two elements of a set, or two keys of a map, have the same bytes");
-      }
+  private static void checkUnchanged(int size, int written) {
+    if (written != size) {
+      throw new Mismatch("the collection has changed while it was encoded; pass a copy");
     }
-    return items;
   }
 }

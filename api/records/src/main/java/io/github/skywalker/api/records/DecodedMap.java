@@ -3,60 +3,84 @@ package io.github.skywalker.api.records;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A map in the order of its bytes, which finds a key by a binary search. A hash table would take
- * quadratic time for keys with equal hashes, and a caller can choose such keys. Thread: any, after
- * the last {@link #append}.
+ * quadratic time for keys with equal hashes, and a caller can choose such keys. Thread: any.
  */
 final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
   private final Shape keyShape;
-  private final List<Object> keyItems;
-  private final List<Entry<@Nullable Object, @Nullable Object>> entries;
+  private final @Nullable Object[] keys;
+  private final @Nullable Object[] values;
 
-  DecodedMap(Shape keyShape, int size) {
+  /** Takes over the arrays. {@link RecordCodec} rejects bytes whose keys do not ascend. */
+  DecodedMap(Shape keyShape, @Nullable Object[] keys, @Nullable Object[] values) {
     this.keyShape = keyShape;
-    this.keyItems = new ArrayList<>(size);
-    this.entries = new ArrayList<>(size);
+    this.keys = keys;
+    this.values = values;
   }
 
-  /** Adds the next entry. {@link RecordCodec} rejects bytes whose keys do not ascend. */
-  void append(Object keyItem, @Nullable Object value) {
-    keyItems.add(keyItem);
-    entries.add(
-        new SimpleImmutableEntry<@Nullable Object, @Nullable Object>(
-            keyShape.read(keyItem), value));
+  /** The map stores no items, because those of nested sets would repeat each other. */
+  private Object itemOf(@Nullable Object key) {
+    if (key instanceof String && keyShape == Scalars.TEXT) {
+      return key;
+    }
+    CborWriter out = new CborWriter(0);
+    out.write(keyShape, key);
+    return out.itemOf(key, 0);
   }
 
-  private @Nullable Entry<@Nullable Object, @Nullable Object> find(@Nullable Object key) {
+  /** Returns the index of a key; -1 if the map lacks it. */
+  private int find(@Nullable Object key) {
     Object item;
     try {
-      item = new Shape.Writing().write(keyShape, key);
+      item = itemOf(key);
     } catch (Mismatch | RefusedException noKey) { // Each key of this map can be encoded.
-      return null;
+      return -1;
     }
-    int index = Collections.binarySearch(keyItems, item, Items::compare);
-    return index >= 0 && Objects.equals(key, entries.get(index).getKey())
-        ? entries.get(index)
-        : null;
+    int low = 0;
+    int high = keys.length - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = Items.compare(itemOf(keys[middle]), item);
+      if (order == 0) {
+        return Objects.equals(key, keys[middle]) ? middle : -1;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -1;
   }
 
   @Override
   public boolean containsKey(@Nullable Object key) {
-    return find(key) != null;
+    return find(key) >= 0;
   }
 
   @Override
   public @Nullable Object get(@Nullable Object key) {
-    Entry<@Nullable Object, @Nullable Object> found = find(key);
-    return found == null ? null : found.getValue();
+    int index = find(key);
+    return index < 0 ? null : values[index];
+  }
+
+  @Override
+  public int size() {
+    return keys.length;
+  }
+
+  @Override
+  public void forEach(BiConsumer<? super @Nullable Object, ? super @Nullable Object> action) {
+    for (int i = 0; i < keys.length; i++) {
+      action.accept(keys[i], values[i]);
+    }
   }
 
   @Override
@@ -64,13 +88,32 @@ final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
     return new AbstractSet<>() {
       @Override
       public Iterator<Entry<@Nullable Object, @Nullable Object>> iterator() {
-        return entries.iterator();
+        return new Entries();
       }
 
       @Override
       public int size() {
-        return entries.size();
+        return keys.length;
       }
     };
+  }
+
+  private final class Entries implements Iterator<Entry<@Nullable Object, @Nullable Object>> {
+    private int next;
+
+    @Override
+    public boolean hasNext() {
+      return next < keys.length;
+    }
+
+    @Override
+    public Entry<@Nullable Object, @Nullable Object> next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      int index = next++;
+      return new SimpleImmutableEntry<@Nullable Object, @Nullable Object>(
+          keys[index], values[index]);
+    }
   }
 }

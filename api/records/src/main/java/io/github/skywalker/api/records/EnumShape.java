@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The shape of an enum. The item is the stored name of the constant. */
+/** The shape of an enum. Its bytes are the stored name of the constant. */
 final class EnumShape implements Shape {
   private final Class<?> type;
   private final int since;
@@ -39,15 +39,15 @@ final class EnumShape implements Shape {
 
   @Override
   @SuppressWarnings("EnumOrdinal") // Only an index in this JVM.
-  public Object write(Object value, Writing writing) {
+  public void write(Object value, CborWriter out) {
     Part constant = byOrdinal.get(((Enum<?>) Shapes.cast(type, value)).ordinal());
-    writing.uses(constant.since());
-    return constant.name();
+    out.uses(Math.max(since, constant.since()));
+    out.text(constant.name());
   }
 
   @Override
-  public Object read(Object item) {
-    String name = Items.as(String.class, item);
+  public Object read(CborReader in) {
+    String name = in.text();
     Part constant = byName.get(name);
     if (constant == null) {
       throw Shapes.unknown("constant", name);

@@ -1,74 +1,81 @@
 package io.github.skywalker.api.records;
 
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The values between Java and CBOR. An item is {@link #NULL}, a {@code Boolean}, {@code Long},
- * {@code Double}, {@code String} or {@code byte[]}, a {@code List} of items, or {@link Fields}.
+ * Encoded values without their Java types, by which sets and maps are sorted. An item is {@link
+ * Kind#NULL}, a {@code Boolean}, {@code Long}, {@code Double}, {@code String} or {@code byte[]}, a
+ * {@code List} of items, or {@link Fields}.
  */
 final class Items {
-  private enum Null {
-    NULL
+  /** The order of the constants is part of the format. */
+  enum Kind {
+    NULL(Kind.class, "null"),
+    BOOLEAN(Boolean.class, "a boolean"),
+    INTEGER(Long.class, "an integer"),
+    REAL(Double.class, "a floating-point number"),
+    TEXT(String.class, "a text"),
+    BYTES(byte[].class, "bytes"),
+    ARRAY(List.class, "an array"),
+    FIELDS(Fields.class, "a record");
+
+    private final Class<?> type;
+    final String words;
+
+    Kind(Class<?> type, String words) {
+      this.type = type;
+      this.words = words;
+    }
   }
 
-  static final Object NULL = Null.NULL;
-
   /** A CBOR map with text keys. Both lists have the same length. */
-  record Fields(List<String> names, List<Object> values) {}
-
-  private static final List<Class<?>> KINDS =
-      List.of(
-          Null.class,
-          Boolean.class,
-          Long.class,
-          Double.class,
-          String.class,
-          byte[].class,
-          List.class,
-          Fields.class);
-
-  private static final List<String> NAMES_OF_KINDS =
-      List.of(
-          "null",
-          "a boolean",
-          "an integer",
-          "a floating-point number",
-          "a text",
-          "bytes",
-          "an array",
-          "a record");
+  private record Fields(List<String> names, List<Object> values) {}
 
   private Items() {}
 
-  /** Returns an item as the kind that its shape expects. */
-  static <T> T as(Class<T> kind, Object item) {
-    if (!kind.isInstance(item)) {
-      throw new Mismatch(
-          "expected "
-              + NAMES_OF_KINDS.get(KINDS.indexOf(kind))
-              + ", and found "
-              + NAMES_OF_KINDS.get(kindOf(item)));
-    }
-    return kind.cast(item);
+  static Object read(CborReader in) {
+    return switch (in.peek()) {
+      case NULL -> {
+        in.nothing();
+        yield Kind.NULL;
+      }
+      case BOOLEAN -> in.truth();
+      case INTEGER -> in.integer();
+      case REAL -> in.real();
+      case TEXT -> in.text();
+      case BYTES -> in.bytes();
+      case ARRAY -> readArray(in);
+      case FIELDS -> readFields(in);
+    };
   }
 
-  /** Returns an item as an array of a fixed length. */
-  static List<?> tuple(Object item, int length) {
-    List<?> parts = as(List.class, item);
-    if (parts.size() != length) {
-      throw new Mismatch("expected an array of " + length + " values, and found " + parts.size());
+  private static List<Object> readArray(CborReader in) {
+    List<Object> elements = new ArrayList<>();
+    for (int left = in.beginArray(); left > 0; left--) {
+      elements.add(read(in));
     }
-    return parts;
+    in.end();
+    return elements;
   }
 
-  private static int kindOf(Object item) {
-    int kind = 0;
-    while (!KINDS.get(kind).isInstance(item)) {
-      kind++;
+  private static Fields readFields(CborReader in) {
+    Fields fields = new Fields(new ArrayList<>(), new ArrayList<>());
+    for (int left = in.beginFields(); left > 0; left--) {
+      fields.names.add(in.text());
+      fields.values.add(read(in));
     }
-    return kind;
+    in.end();
+    return fields;
+  }
+
+  private static Kind kindOf(Object item) {
+    return Stream.of(Kind.values())
+        .filter(kind -> kind.type.isInstance(item))
+        .findAny()
+        .orElseThrow();
   }
 
   /** The order of the elements of sets, and of the keys of maps. It is part of the format. */
@@ -89,7 +96,7 @@ final class Items {
     } else if (left instanceof List<?> a && right instanceof List<?> b) {
       return compareLists(a, b);
     }
-    return Comparator.comparingInt(Items::kindOf).compare(left, right);
+    return kindOf(left).compareTo(kindOf(right));
   }
 
   private static int compareLists(List<?> left, List<?> right) {

@@ -3,15 +3,14 @@ package io.github.skywalker.api.records;
 /** Counts the parts of one value, so that encoding and decoding have the same bounds. */
 final class Limits {
   private int depth;
-  private int items;
+  private long parts = 1;
 
-  void count() {
-    if (++items > RecordCodec.MAX_PARTS) {
+  /** Begins an array or a record with so many parts. */
+  void enter(int inner) {
+    parts += inner;
+    if (parts > RecordCodec.MAX_PARTS) {
       throw new Mismatch("the value has more than " + RecordCodec.MAX_PARTS + " parts; divide it");
     }
-  }
-
-  void enter() {
     if (++depth > RecordCodec.MAX_DEPTH) {
       throw new Mismatch("the value has more than " + RecordCodec.MAX_DEPTH + " levels");
     }

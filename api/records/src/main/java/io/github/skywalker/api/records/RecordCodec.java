@@ -3,7 +3,6 @@ package io.github.skywalker.api.records;
 import io.github.skywalker.api.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +35,8 @@ public final class RecordCodec<T> implements Codec<T> {
   /** The most levels of one value. A sealed interface and a map take two each. */
   public static final int MAX_DEPTH = 64;
 
+  private static final int MAX_EXPECTED_SIZE = 4096;
+
   /** Each machine of thousands of groups asks for the codecs of its rows. */
   private static final ClassValue<RecordCodec<?>> BY_CLASS =
       new ClassValue<>() {
@@ -49,6 +50,9 @@ public final class RecordCodec<T> implements Codec<T> {
   private final String name;
   private final Shape shape;
   private final int version;
+
+  /** The size of a recent value. Threads may see any such size, because it affects no result. */
+  private int expectedSize;
 
   RecordCodec(Type type, String name, Shape shape) {
     this.type = type;
@@ -113,16 +117,7 @@ public final class RecordCodec<T> implements Codec<T> {
    * @throws IllegalArgumentException if the value cannot be encoded
    */
   public int versionOf(T value) {
-    if (version == 0) {
-      return 0;
-    }
-    Shape.Writing writing = new Shape.Writing();
-    try {
-      var unused = writing.write(shape, value);
-    } catch (Mismatch mismatch) {
-      throw invalid("Cannot encode ", name, mismatch);
-    }
-    return writing.version();
+    return version == 0 ? 0 : write(value).version();
   }
 
   /**
@@ -136,20 +131,25 @@ public final class RecordCodec<T> implements Codec<T> {
   }
 
   byte[] encodeAny(@Nullable Object value) {
+    return write(value).finish();
+  }
+
+  private CborWriter write(@Nullable Object value) {
+    int expected = expectedSize;
+    CborWriter out = new CborWriter(expected);
     try {
-      return write(value);
+      out.write(shape, value);
     } catch (Mismatch mismatch) {
       throw invalid("Cannot encode ", name, mismatch);
     }
-  }
-
-  private byte[] write(@Nullable Object value) {
-    return Cbor.write(new Shape.Writing().write(shape, value));
+    if (out.size() != expected) {
+      expectedSize = Math.min(out.size(), MAX_EXPECTED_SIZE);
+    }
+    return out;
   }
 
   /**
-   * Returns the value that has exactly these bytes. So decoding never drops or changes a part, and
-   * all versions of the CBOR library accept the same bytes.
+   * Returns the value that has exactly these bytes. So decoding never drops or changes a part.
    *
    * @throws IOException if no value has them, as with an unknown field, constant or type
    * @throws io.github.skywalker.api.typed.RefusedException if the constructor of a record throws it
@@ -158,8 +158,10 @@ public final class RecordCodec<T> implements Codec<T> {
   @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
   public T decode(byte[] bytes) throws IOException {
     try {
-      Object value = shape.read(Cbor.read(bytes));
-      if (!Arrays.equals(write(value), bytes)) {
+      Object value = shape.read(new CborReader(bytes, 0, bytes.length));
+      CborWriter again = new CborWriter(bytes.length);
+      again.write(shape, value);
+      if (!again.hasWritten(bytes)) {
         throw new Mismatch(
             "the decoded value has other bytes. They were not written by this codec, or the"
                 + " constructor of a record changes a stored value");

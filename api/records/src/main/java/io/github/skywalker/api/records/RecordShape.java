@@ -1,13 +1,12 @@
 package io.github.skywalker.api.records;
 
-import io.github.skywalker.api.records.Items.Fields;
 import io.github.skywalker.api.typed.RefusedException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +14,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shape of a record. The item has the fields in the order of their names, without those that
+ * The shape of a record. It is a map of the fields in the order of their names, without those that
  * have their empty value. So a new field changes no bytes until it is used.
  */
 final class RecordShape implements Shape {
+  /** Stands for a field that is not in the bytes. */
+  private static final Object ABSENT = new Object();
+
+  private static final Object[] NO_ARGUMENTS = {};
+
   private final Class<?> type;
   private final int since;
   private final Constructor<?> constructor;
@@ -28,6 +32,9 @@ final class RecordShape implements Shape {
 
   /** Filled after the construction, because a field can contain this record again. */
   private final SortedMap<String, Part> fields = new TreeMap<>();
+
+  /** The values of {@link #fields}. */
+  private Part[] sorted = {};
 
   RecordShape(Class<?> type) {
     this.type = type;
@@ -56,43 +63,71 @@ final class RecordShape implements Shape {
 
   void add(Part field) {
     Shapes.addOnce(fields, field);
+    sorted = fields.values().toArray(Part[]::new);
   }
 
   @Override
-  public Object write(Object value, Writing writing) {
+  public void write(Object value, CborWriter out) {
     Object record = Shapes.cast(type, value);
-    Fields item = new Fields(new ArrayList<>(), new ArrayList<>());
-    writing.limits().enter();
-    for (Part field : fields.values()) {
-      try {
-        Object content = writing.writeField(field, accessors.get(field.position()).invoke(record));
-        if (content != null) {
-          item.names().add(field.name());
-          item.values().add(content);
-        }
-      } catch (Mismatch mismatch) {
-        throw mismatch.in(field.name());
-      } catch (ReflectiveOperationException failure) {
-        throw thrownBy("its accessor", failure).in(field.name());
+    @Nullable Object[] values = new Object[sorted.length];
+    int written = 0;
+    for (int i = 0; i < sorted.length; i++) {
+      values[i] = valueOf(sorted[i], record);
+      written += values[i] == ABSENT ? 0 : 1;
+    }
+    out.uses(since);
+    out.beginFields(written);
+    for (int i = 0; i < sorted.length; i++) {
+      if (values[i] != ABSENT) {
+        write(sorted[i], values[i], out);
       }
     }
-    writing.limits().leave();
-    return item;
+    out.end();
+  }
+
+  private @Nullable Object valueOf(Part field, Object record) {
+    try {
+      Object value = accessors.get(field.position()).invoke(record, NO_ARGUMENTS);
+      return field.shape().isEmpty(value) ? ABSENT : value;
+    } catch (ReflectiveOperationException failure) {
+      throw thrownBy("its accessor", failure).in(field.name());
+    }
+  }
+
+  private static void write(Part field, @Nullable Object value, CborWriter out) {
+    try {
+      out.uses(field.since());
+      out.text(field.name());
+      out.write(field.shape(), value);
+    } catch (Mismatch mismatch) {
+      throw mismatch.in(field.name());
+    }
   }
 
   @Override
-  public Object read(Object item) {
-    Fields given = Items.as(Fields.class, item);
-    @Nullable Object[] values = new Object[fields.size()];
-    for (int i = 0; i < given.names().size(); i++) {
-      Part field = fields.get(given.names().get(i));
-      if (field == null) {
-        throw Shapes.unknown("field", given.names().get(i));
+  public Object read(CborReader in) {
+    @Nullable Object[] values = new Object[sorted.length];
+    Arrays.fill(values, ABSENT);
+    int left = in.beginFields();
+    for (int i = 0; i < sorted.length && left > 0; i++) {
+      if (in.skipText(sorted[i].name())) { // The usual case needs no string and no search.
+        values[sorted[i].position()] = read(sorted[i], in);
+        left--;
       }
-      values[field.position()] = given.values().get(i);
     }
-    for (Part field : fields.values()) {
-      values[field.position()] = read(field, values[field.position()]);
+    for (; left > 0; left--) {
+      String name = in.text();
+      Part field = fields.get(name);
+      if (field == null) {
+        throw Shapes.unknown("field", name);
+      }
+      values[field.position()] = read(field, in);
+    }
+    in.end();
+    for (Part field : sorted) {
+      if (values[field.position()] == ABSENT) {
+        values[field.position()] = emptyValueOf(field);
+      }
     }
     try {
       return constructor.newInstance(values);
@@ -101,16 +136,21 @@ final class RecordShape implements Shape {
     }
   }
 
-  private static @Nullable Object read(Part field, @Nullable Object given) {
+  private static @Nullable Object read(Part field, CborReader in) {
     try {
-      Object item = given != null ? given : field.shape().empty();
-      if (item == null) {
-        throw new Mismatch("the field is missing; declare a new field of this type as an Optional");
-      }
-      return field.shape().read(item);
+      return field.shape().read(in);
     } catch (Mismatch mismatch) {
       throw mismatch.in(field.name());
     }
+  }
+
+  private static Object emptyValueOf(Part field) {
+    Object empty = field.shape().empty();
+    if (empty == null) {
+      throw new Mismatch("the field is missing; declare a new field of this type as an Optional")
+          .in(field.name());
+    }
+    return empty;
   }
 
   /** An error, such as a lack of memory, says nothing about the value, and passes unchanged. */

@@ -1,8 +1,5 @@
 package io.github.skywalker.api.records;
 
-import static io.github.skywalker.api.records.Items.as;
-import static io.github.skywalker.api.records.Items.tuple;
-
 import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -16,9 +13,9 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +24,13 @@ final class Scalars {
   static final Shape VOID =
       new Shape() {
         @Override
-        public Object write(Object value, Writing writing) {
+        public void write(Object value, CborWriter out) {
           throw new Mismatch("expected null, and found a " + value.getClass().getName());
         }
 
         @Override
-        public @Nullable Object read(Object item) {
-          var unused = as(Items.NULL.getClass(), item);
+        public @Nullable Object read(CborReader in) {
+          in.nothing();
           return null;
         }
 
@@ -43,18 +40,85 @@ final class Scalars {
         }
       };
 
+  /** Texts and arrays are frequent, so they have classes of their own, which the JVM can inline. */
+  static final Shape TEXT =
+      new Shape() {
+        @Override
+        public void write(Object value, CborWriter out) {
+          out.text(Shapes.cast(String.class, value));
+        }
+
+        @Override
+        public Object read(CborReader in) {
+          return in.text();
+        }
+
+        @Override
+        public String kind() {
+          return "String";
+        }
+
+        @Override
+        public Object empty() {
+          return "";
+        }
+
+        @Override
+        public boolean isEmpty(@Nullable Object value) {
+          return value instanceof String text && text.isEmpty();
+        }
+      };
+
+  private static final byte[] NO_BYTES = {};
+
+  private static final Shape BYTES =
+      new Shape() {
+        @Override
+        public void write(Object value, CborWriter out) {
+          out.bytes(Shapes.cast(byte[].class, value));
+        }
+
+        @Override
+        public Object read(CborReader in) {
+          return in.bytes();
+        }
+
+        @Override
+        public String kind() {
+          return "byte[]";
+        }
+
+        @Override
+        public Object empty() {
+          return NO_BYTES;
+        }
+
+        @Override
+        public boolean isEmpty(@Nullable Object value) {
+          return value instanceof byte[] bytes && bytes.length == 0;
+        }
+      };
+
   private record Scalar<T>(
-      Class<T> type, @Nullable Object empty, Function<T, Object> writer, Function<Object, T> reader)
+      Class<T> type,
+      @Nullable Object empty,
+      BiConsumer<CborWriter, T> writer,
+      Function<CborReader, T> reader)
       implements Shape {
     @Override
-    public Object write(Object value, Writing writing) {
-      return writer.apply(Shapes.cast(type, value));
+    public void write(Object value, CborWriter out) {
+      writer.accept(out, Shapes.cast(type, value));
     }
 
     @Override
-    public Object read(Object item) {
+    public boolean isEmpty(@Nullable Object value) {
+      return empty != null && empty.equals(value);
+    }
+
+    @Override
+    public Object read(CborReader in) {
       try {
-        return reader.apply(item);
+        return reader.apply(in);
       } catch (ArithmeticException | DateTimeException | NumberFormatException invalid) {
         throw new Mismatch("the value is no valid " + kind(), invalid);
       }
@@ -70,57 +134,82 @@ final class Scalars {
 
   static {
     BY_CLASS.put(Void.class, VOID);
-    add(Boolean.class, false, value -> value, item -> as(Boolean.class, item));
-    add(Byte.class, (byte) 0, Byte::longValue, item -> (byte) number(item));
-    add(Short.class, (short) 0, Short::longValue, item -> (short) number(item));
-    add(Character.class, '\0', value -> (long) value, item -> (char) number(item));
-    add(Integer.class, 0, Integer::longValue, item -> Math.toIntExact(number(item)));
-    add(Long.class, 0L, value -> value, Scalars::number);
-    add(Float.class, 0f, Float::doubleValue, item -> as(Double.class, item).floatValue());
-    add(Double.class, 0d, value -> value, item -> as(Double.class, item));
-    add(String.class, "", Scalars::wellFormed, item -> as(String.class, item));
-    add(byte[].class, new byte[0], value -> value, item -> as(byte[].class, item));
-    add(BigInteger.class, BigInteger.ZERO, BigInteger::toByteArray, Scalars::bigInteger);
+    BY_CLASS.put(String.class, TEXT);
+    BY_CLASS.put(byte[].class, BYTES);
+    add(Boolean.class, false, CborWriter::truth, CborReader::truth);
+    add(Byte.class, (byte) 0, (out, value) -> out.integer(value), in -> (byte) in.integer());
+    add(Short.class, (short) 0, (out, value) -> out.integer(value), in -> (short) in.integer());
+    add(Character.class, '\0', (out, value) -> out.integer(value), in -> (char) in.integer());
+    add(Integer.class, 0, (out, value) -> out.integer(value), in -> Math.toIntExact(in.integer()));
+    add(Long.class, 0L, CborWriter::integer, CborReader::integer);
+    add(Float.class, 0f, (out, value) -> out.real(value), in -> (float) in.real());
+    add(Double.class, 0d, CborWriter::real, CborReader::real);
     add(
-        BigDecimal.class,
-        BigDecimal.ZERO,
-        value -> List.of((long) value.scale(), value.unscaledValue().toByteArray()),
-        Scalars::bigDecimal);
-    add(UUID.class, null, Scalars::bytesOf, Scalars::uuid);
-    add(
+        BigInteger.class,
+        BigInteger.ZERO,
+        (out, value) -> out.bytes(value.toByteArray()),
+        in -> new BigInteger(in.bytes()));
+    add(BigDecimal.class, BigDecimal.ZERO, Scalars::writeDecimal, Scalars::readDecimal);
+    add(UUID.class, null, (out, value) -> out.bytes(bytesOf(value)), in -> uuid(in.bytes()));
+    addArray(
         Duration.class,
         Duration.ZERO,
-        Scalars::partsOf,
-        item -> Duration.ofSeconds(part(item, 0, 2), part(item, 1, 2)));
-    add(
+        2,
+        (out, value) -> out.integers(value.toSeconds(), value.toNanosPart()),
+        parts -> Duration.ofSeconds(parts[0], parts[1]));
+    addArray(
         Instant.class,
         null,
-        value -> List.of(value.getEpochSecond(), (long) value.getNano()),
-        item -> Instant.ofEpochSecond(part(item, 0, 2), part(item, 1, 2)));
-    add(LocalDate.class, null, LocalDate::toEpochDay, item -> LocalDate.ofEpochDay(number(item)));
-    add(LocalTime.class, null, LocalTime::toNanoOfDay, item -> LocalTime.ofNanoOfDay(number(item)));
+        2,
+        (out, value) -> out.integers(value.getEpochSecond(), value.getNano()),
+        parts -> Instant.ofEpochSecond(parts[0], parts[1]));
     add(
+        LocalDate.class,
+        null,
+        (out, value) -> out.integer(value.toEpochDay()),
+        in -> LocalDate.ofEpochDay(in.integer()));
+    add(
+        LocalTime.class,
+        null,
+        (out, value) -> out.integer(value.toNanoOfDay()),
+        in -> LocalTime.ofNanoOfDay(in.integer()));
+    addArray(
         LocalDateTime.class,
         null,
-        value -> List.of(value.toLocalDate().toEpochDay(), value.toLocalTime().toNanoOfDay()),
-        item -> dateTime(item, 2));
-    add(
+        2,
+        (out, value) ->
+            out.integers(value.toLocalDate().toEpochDay(), value.toLocalTime().toNanoOfDay()),
+        Scalars::dateTime);
+    addArray(
         OffsetDateTime.class,
         null,
-        value ->
-            List.of(
+        3,
+        (out, value) ->
+            out.integers(
                 value.toLocalDate().toEpochDay(),
                 value.toLocalTime().toNanoOfDay(),
-                (long) value.getOffset().getTotalSeconds()),
-        item -> dateTime(item, 3).atOffset(ZoneOffset.ofTotalSeconds((int) part(item, 2, 3))));
+                value.getOffset().getTotalSeconds()),
+        parts -> dateTime(parts).atOffset(ZoneOffset.ofTotalSeconds((int) parts[2])));
   }
 
   private Scalars() {}
 
   private static <T> void add(
-      Class<T> type, @Nullable T empty, Function<T, Object> writer, Function<Object, T> reader) {
-    BY_CLASS.put(
-        type, new Scalar<>(type, empty == null ? null : writer.apply(empty), writer, reader));
+      Class<T> type,
+      @Nullable T empty,
+      BiConsumer<CborWriter, T> writer,
+      Function<CborReader, T> reader) {
+    BY_CLASS.put(type, new Scalar<>(type, empty, writer, reader));
+  }
+
+  /** Adds a type that is an array of so many integers. */
+  private static <T> void addArray(
+      Class<T> type,
+      @Nullable T empty,
+      int length,
+      BiConsumer<CborWriter, T> writer,
+      Function<long[], T> reader) {
+    add(type, empty, writer, in -> reader.apply(in.integers(length)));
   }
 
   /** Returns the shape of a class; null if it is no value type. A box has that of its primitive. */
@@ -128,32 +217,23 @@ final class Scalars {
     return BY_CLASS.get(MethodType.methodType(type).wrap().returnType());
   }
 
-  private static long number(Object item) {
-    return as(Long.class, item);
+  private static void writeDecimal(CborWriter out, BigDecimal value) {
+    out.beginArray(2);
+    out.integer(value.scale());
+    out.bytes(value.unscaledValue().toByteArray());
+    out.end();
   }
 
-  private static long part(Object item, int index, int length) {
-    return number(tuple(item, length).get(index));
+  private static BigDecimal readDecimal(CborReader in) {
+    in.beginTuple(2);
+    int scale = (int) in.integer();
+    BigInteger digits = new BigInteger(in.bytes());
+    in.end();
+    return new BigDecimal(digits, scale);
   }
 
-  private static BigInteger bigInteger(Object item) {
-    BigInteger number = new BigInteger(as(byte[].class, item));
-    return number.signum() == 0 ? BigInteger.ZERO : number; // An empty field takes no bytes.
-  }
-
-  private static BigDecimal bigDecimal(Object item) {
-    BigInteger digits = bigInteger(tuple(item, 2).get(1));
-    int scale = (int) part(item, 0, 2);
-    return digits.signum() == 0 && scale == 0 ? BigDecimal.ZERO : new BigDecimal(digits, scale);
-  }
-
-  private static List<Long> partsOf(Duration time) {
-    return List.of(time.toSeconds(), (long) time.toNanosPart());
-  }
-
-  private static LocalDateTime dateTime(Object item, int length) {
-    return LocalDate.ofEpochDay(part(item, 0, length))
-        .atTime(LocalTime.ofNanoOfDay(part(item, 1, length)));
+  private static LocalDateTime dateTime(long[] parts) {
+    return LocalDate.ofEpochDay(parts[0]).atTime(LocalTime.ofNanoOfDay(parts[1]));
   }
 
   private static byte[] bytesOf(UUID id) {
@@ -163,24 +243,11 @@ final class Scalars {
         .array();
   }
 
-  private static UUID uuid(Object item) {
-    ByteBuffer bytes = ByteBuffer.wrap(as(byte[].class, item));
+  private static UUID uuid(byte[] stored) {
+    ByteBuffer bytes = ByteBuffer.wrap(stored);
     if (bytes.remaining() != 2 * Long.BYTES) {
       throw new Mismatch("a UUID has 16 bytes, and this one has " + bytes.remaining());
     }
     return new UUID(bytes.getLong(), bytes.getLong());
-  }
-
-  /** UTF-8 would replace half of a surrogate pair by a question mark. */
-  private static String wellFormed(String text) {
-    int index = 0;
-    while (index < text.length()) {
-      int point = text.codePointAt(index);
-      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-        throw new Mismatch("the text has half of a surrogate pair at index " + index);
-      }
-      index += Character.charCount(point);
-    }
-    return text;
   }
 }

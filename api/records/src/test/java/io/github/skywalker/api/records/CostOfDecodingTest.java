@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -97,6 +100,37 @@ class CostOfDecodingTest {
     assertThrows(UnsupportedOperationException.class, () -> map.keySet().clear());
     assertThrows(
         UnsupportedOperationException.class, () -> map.entrySet().iterator().next().setValue(3L));
+  }
+
+  record Transfer(String from, String to, long amount) {}
+
+  private static long allocatedBytes() {
+    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
+  }
+
+  @Test
+  void aSmallRecordIsEncodedAndDecodedWithLittleMemory() throws IOException {
+    RecordCodec<Transfer> codec = RecordCodec.of(Transfer.class);
+    Transfer transfer = new Transfer("Ann", "Bob", 7);
+    long least = Long.MAX_VALUE;
+    for (int round = 0; round < 100; round++) {
+      long before = allocatedBytes();
+      Transfer decoded = codec.decode(codec.encode(transfer));
+      least = Math.min(least, allocatedBytes() - before);
+      assertEquals(transfer, decoded);
+    }
+    assertTrue(least < 1_000, least + " bytes");
+  }
+
+  /** Each of these arrays announces as many elements as a whole value may have. */
+  @Test
+  void nestedArraysCannotAnnounceMorePartsThanTheLimit() {
+    var codec = RecordCodec.of(new TypeOf<List<List<List<Long>>>>() {});
+    byte[] bytes = Arrays.copyOf(HexFormat.of().parseHex("9a0007a11f".repeat(3)), 600_000);
+
+    IOException failure = assertThrows(IOException.class, () -> codec.decode(bytes));
+
+    assertTrue(failure.toString().contains("500000 parts"), failure::toString);
   }
 
   /** A record without any field takes one byte. */

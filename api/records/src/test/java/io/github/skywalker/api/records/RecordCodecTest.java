@@ -184,9 +184,11 @@ class RecordCodecTest {
   @Test
   void theBytesCannotSelectAnotherClass() {
     for (String name : List.of(Figure.Dot.class.getName(), "Unchecked", "a\nb")) {
-      byte[] bytes =
-          Cbor.write(
-              new Items.Fields(List.of(name), List.of(new Items.Fields(List.of(), List.of()))));
+      CborWriter out = new CborWriter(0);
+      out.beginFields(1);
+      out.text(name);
+      out.beginFields(0);
+      byte[] bytes = out.finish();
       assertFails(
           IOException.class,
           "does not know the type \"" + name.replace('\n', '?') + '"',
@@ -201,16 +203,18 @@ class RecordCodecTest {
     "a1666e756d62657201ff, other bytes",
     "a1666e756d6265721801, other bytes",
     "a1666e756d62657200, other bytes",
-    "bf666e756d62657201ff, other bytes",
+    "bf666e756d62657201ff, no codec writes",
     "a2666e756d62657201666e756d62657202, other bytes",
     "a1666e756d626572d86401, a part of CBOR",
     "a1666e756d6265721b0000000100000000, no valid int",
     "a1666e756d626572c249010000000000000000, no codec writes",
     "a1666e756d6265726131, 'expected an integer, and found a text'",
-    "a1666e756d6265725a7fffffff, no valid CBOR",
-    "a1666e756d6265727a7fffffff, no valid CBOR",
-    "9a7fffffff, no valid CBOR",
-    "aced0005, no valid CBOR"
+    "a1666e756d6265721b8000000000000000, no codec writes",
+    "a1666e756d6265725a7fffffff, 'expected an integer, and found bytes'",
+    "a17a7fffffff, end too early",
+    "a1666e756d6265721900, end too early",
+    "9a7fffffff, 'expected a record, and found an array'",
+    "aced0005, end too early"
   })
   void onlyTheBytesOfAValueAreDecoded(String hex, String problem) {
     assertFails(
@@ -303,6 +307,21 @@ class RecordCodecTest {
         () ->
             RecordCodec.of(new TypeOf<Set<byte[]>>() {})
                 .encode(Set.of("a".getBytes(UTF_8), new byte[] {97})));
+  }
+
+  @Test
+  void aCollectionThatChangesMeanwhileIsNotEncoded() {
+    List<Long> shrinking =
+        new ArrayList<>(List.of(1L, 2L)) {
+          @Override
+          public int size() {
+            return 3;
+          }
+        };
+    assertFails(
+        IllegalArgumentException.class,
+        "has changed while it was encoded",
+        () -> RecordCodec.of(new TypeOf<List<Long>>() {}).encode(shrinking));
   }
 
   record Zoned(List<Optional<ZonedDateTime>> times) {}

@@ -23,7 +23,7 @@ import java.util.UUID;
 
 /**
  * Values with their bytes. Logs and tables hold these bytes, so a vector never changes. The module
- * {@code examples/versions} also checks them with other JDKs, and with the oldest Jackson.
+ * {@code examples/versions} also checks them with other JDKs.
  */
 public final class Vectors {
   record Small(boolean on, byte b, short s, char c, int i, float f) {}
@@ -119,7 +119,7 @@ public final class Vectors {
             + "7801617901a163446f74a1617901");
   }
 
-  /** Each size of a header, and values that exceed the buffers of Jackson. */
+  /** Each size of a header. */
   private static void checkLengths() throws IOException {
     Map<Integer, String> headers =
         Map.of(

@@ -60,7 +60,7 @@ final class Rules {
           entry("api", ""),
           entry("api.metrics", "api io.micrometer io.prometheus"),
           entry("api.typed", "api" + PROTOBUF),
-          entry("api.records", "api api.typed tools.jackson.core tools.jackson.dataformat.cbor"),
+          entry("api.records", "api api.typed"),
           entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
           entry(
               "paxos.tool",

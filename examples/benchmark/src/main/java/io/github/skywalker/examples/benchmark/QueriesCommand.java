@@ -1,12 +1,12 @@
 package io.github.skywalker.examples.benchmark;
 
-import io.github.skywalker.examples.benchmark.store.ShardNode;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.meter.Figures;
 import io.github.skywalker.examples.benchmark.store.QueryComparison;
+import io.github.skywalker.examples.benchmark.store.ShardNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -78,7 +78,8 @@ final class QueriesCommand implements Callable<Integer> {
     LimitMeter.checkIsDisk(Files.createDirectories(data));
     Path directory = Files.createTempDirectory(data.toAbsolutePath(), "queries-");
     try (Closer nodes = Closer.create();
-        Client client = Client.connect(ShardNode.startAll(ShardNode.class, javaOptions, directory, nodes))) {
+        Client client =
+            Client.connect(ShardNode.startAll(ShardNode.class, javaOptions, directory, nodes))) {
       QueryComparison single = QueryComparison.ofGroup(client, window);
       QueryComparison shards = QueryComparison.ofShards(client, count, window);
       for (long left = warmup.dividedBy(duration); left > 0; left--) {

@@ -5,26 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.skywalker.api.records.Vectors;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import tools.jackson.core.JsonParser;
-import tools.jackson.dataformat.cbor.CBORFactory;
 
-/** Checks the bytes of records with the version of Jackson that the pom of this module names. */
+/** Checks the bytes of records on other JDKs. */
 @Tag("extended")
 @Tag("real-time")
 class RecordVectorsTest {
-  @Test
-  void theVectorsHoldWithThisVersionOfJackson() throws IOException {
-    String suffix = "-" + System.getProperty("jackson.version") + ".jar";
-    assertEquals("jackson-core" + suffix, VersionsTest.jarOf(JsonParser.class));
-    assertEquals("jackson-dataformat-cbor" + suffix, VersionsTest.jarOf(CBORFactory.class));
-    Vectors.main(new String[0]);
-  }
-
   @Test
   void theVectorsHoldOnNewerJdks() throws Exception {
     List<Path> newer = EnvironmentsTest.newerJdks();

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.benchmark.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.toMap;
 
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Catalog;
@@ -34,9 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
-/** The process of a node with shards. Its own main method serves a {@link ShardComparison} or a {@link QueryComparison}. */
+/**
+ * The process of a node with shards. Its own main method serves a {@link ShardComparison} or a
+ * {@link QueryComparison}.
+ */
 public final class ShardNode {
   private ShardNode() {}
 

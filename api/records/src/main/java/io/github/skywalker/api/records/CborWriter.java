@@ -1,0 +1,224 @@
+package io.github.skywalker.api.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one value as CBOR (RFC 8949), with definite lengths, the shortest integers, 64-bit
+ * floating-point numbers, and no tags. Its methods throw {@link Mismatch}. Thread: one.
+ */
+final class CborWriter {
+  // The major types.
+  static final int POSITIVE = 0;
+  static final int NEGATIVE = 1;
+  static final int BYTES = 2;
+  static final int TEXT = 3;
+  static final int ARRAY = 4;
+  static final int MAP = 5;
+
+  // The first bytes of other items.
+  static final int FALSE = 0xF4;
+  static final int TRUE = 0xF5;
+  static final int NULL = 0xF6;
+  static final int DOUBLE = 0xFB;
+
+  /** A lower number is part of the first byte. This one says that the number is the next byte. */
+  static final int ONE_BYTE_FOLLOWS = 24;
+
+  /** An element of a set or a pair of a map, with the item of its key, and its place. */
+  record Element(Object key, int start, int end) {}
+
+  private static final Comparator<Element> BY_KEY = (a, b) -> Items.compare(a.key, b.key);
+
+  private final Limits limits = new Limits();
+  private byte[] bytes;
+  private int size;
+  private int version;
+
+  /** Creates a writer. The expected size affects only the speed. */
+  CborWriter(int expectedSize) {
+    bytes = new byte[expectedSize];
+  }
+
+  /** Writes a value or one of its parts. */
+  void write(Shape shape, @Nullable Object value) {
+    if (value != null) {
+      shape.write(value, this);
+    } else if (shape == Scalars.VOID) {
+      nothing();
+    } else {
+      throw new Mismatch("the value is null; declare an Optional if it may be absent");
+    }
+  }
+
+  void nothing() {
+    fixed(NULL, 0, 0);
+  }
+
+  void truth(boolean value) {
+    fixed(value ? TRUE : FALSE, 0, 0);
+  }
+
+  void integer(long value) {
+    head(value < 0 ? NEGATIVE : POSITIVE, value < 0 ? ~value : value);
+  }
+
+  /** Writes an array of integers. */
+  void integers(long... values) {
+    beginArray(values.length);
+    for (long value : values) {
+      integer(value);
+    }
+    end();
+  }
+
+  /** All kinds of NaN get the same bytes. */
+  void real(double value) {
+    fixed(DOUBLE, Double.doubleToLongBits(value), Long.BYTES);
+  }
+
+  void bytes(byte[] value) {
+    head(BYTES, value.length);
+    append(value);
+  }
+
+  void text(String text) {
+    int start = size;
+    int length = text.length();
+    head(TEXT, length);
+    reserve(length);
+    byte[] out = bytes;
+    int offset = size;
+    int allBits = 0;
+    for (int i = 0; i < length; i++) {
+      char each = text.charAt(i);
+      allBits |= each;
+      out[offset + i] = (byte) each;
+    }
+    size += length;
+    if (allBits >= 0x80) { // Not ASCII.
+      size = start;
+      byte[] encoded = wellFormed(text).getBytes(UTF_8);
+      head(TEXT, encoded.length);
+      append(encoded);
+    }
+  }
+
+  /** UTF-8 would replace half of a surrogate pair by a question mark. */
+  private static String wellFormed(String text) {
+    int index = 0;
+    while (index < text.length()) {
+      int point = text.codePointAt(index);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw new Mismatch("the text has half of a surrogate pair at index " + index);
+      }
+      index += Character.charCount(point);
+    }
+    return text;
+  }
+
+  void beginArray(int elements) {
+    limits.enter(elements);
+    head(ARRAY, elements);
+  }
+
+  /** Begins a map. Each field is a text and a value. */
+  void beginFields(int fields) {
+    limits.enter(fields);
+    head(MAP, fields);
+  }
+
+  /** Ends an array or a map. */
+  void end() {
+    limits.leave();
+  }
+
+  /** Returns the item of a key, which is the last value that was written. */
+  Object itemOf(@Nullable Object key, int start) {
+    return key instanceof String ? key : Items.read(new CborReader(bytes, start, size));
+  }
+
+  /** Puts the last values that were written into the order of their keys. */
+  void sort(List<Element> elements) {
+    if (ascend(elements)) {
+      return;
+    }
+    int start = elements.get(0).start;
+    elements.sort(BY_KEY);
+    if (!ascend(elements)) { // Equal arrays are different in Java, and would have no fixed order.
+      throw new Mismatch("two elements of a set, or two keys of a map, have the same bytes");
+    }
+    byte[] unsorted = Arrays.copyOfRange(bytes, start, size);
+    size = start;
+    for (Element each : elements) {
+      System.arraycopy(unsorted, each.start - start, bytes, size, each.end - each.start);
+      size += each.end - each.start;
+    }
+  }
+
+  private static boolean ascend(List<Element> elements) {
+    for (int i = 1; i < elements.size(); i++) {
+      if (Items.compare(elements.get(i - 1).key, elements.get(i).key) >= 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void head(int type, long number) {
+    if (number < ONE_BYTE_FOLLOWS) {
+      fixed((type << 5) | (int) number, 0, 0);
+    } else {
+      int power = number < 1 << 8 ? 0 : number < 1 << 16 ? 1 : number < 1L << 32 ? 2 : 3;
+      fixed((type << 5) | (ONE_BYTE_FOLLOWS + power), number, 1 << power);
+    }
+  }
+
+  private void fixed(int first, long number, int length) {
+    reserve(1 + length);
+    bytes[size++] = (byte) first;
+    for (int shift = 8 * (length - 1); shift >= 0; shift -= 8) {
+      bytes[size++] = (byte) (number >>> shift);
+    }
+  }
+
+  private void append(byte[] content) {
+    reserve(content.length);
+    System.arraycopy(content, 0, bytes, size, content.length);
+    size += content.length;
+  }
+
+  private void reserve(int length) {
+    if (length > bytes.length - size) {
+      Limits.checkBytes((long) size + length);
+      bytes = Arrays.copyOf(bytes, Math.min(RecordCodec.MAX_BYTES, 2 * size + length + 32));
+    }
+  }
+
+  /** Notes the version of a type, a field or a constant that the value has. */
+  void uses(int since) {
+    version = Math.max(version, since);
+  }
+
+  /** The highest version of all that was written. */
+  int version() {
+    return version;
+  }
+
+  int size() {
+    return size;
+  }
+
+  boolean hasWritten(byte[] other) {
+    return Arrays.equals(bytes, 0, size, other, 0, other.length);
+  }
+
+  /** Returns the bytes. It is the last call. */
+  byte[] finish() {
+    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+  }
+}
