@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Writes one value as CBOR (RFC 8949), with definite lengths, the shortest integers, 64-bit
  * floating-point numbers, and no tags. Its methods throw {@link Mismatch}. Thread: one.
  */
-final class CborWriter {
+final class CborWriter implements AutoCloseable {
   // The major types.
   static final int POSITIVE = 0;
   static final int NEGATIVE = 1;
@@ -34,14 +34,25 @@ final class CborWriter {
 
   private static final Comparator<Element> BY_KEY = (a, b) -> Items.compare(a.key, b.key);
 
+  private static final int MAX_SPARE_BYTES = 8 << 10;
+
+  private static final byte[] NO_BYTES = {};
+
+  /**
+   * Holds the buffer of a thread's last writer. An array has no class of the library, so a thread
+   * does not keep a class loader.
+   */
+  private static final ThreadLocal<byte[][]> SPARE =
+      ThreadLocal.withInitial(() -> new byte[][] {NO_BYTES});
+
   private final Limits limits = new Limits();
-  private byte[] bytes;
+  private final byte[][] spare = SPARE.get();
+  private byte[] bytes = spare[0];
   private int size;
   private int version;
 
-  /** Creates a writer. The expected size affects only the speed. */
-  CborWriter(int expectedSize) {
-    bytes = new byte[expectedSize];
+  CborWriter() {
+    spare[0] = NO_BYTES; // The accessor of a record may use a codec too.
   }
 
   /** Writes a value or one of its parts. */
@@ -152,12 +163,16 @@ final class CborWriter {
     if (!ascend(elements)) { // Equal arrays are different in Java, and would have no fixed order.
       throw new Mismatch("two elements of a set, or two keys of a map, have the same bytes");
     }
-    byte[] unsorted = Arrays.copyOfRange(bytes, start, size);
-    size = start;
-    for (Element each : elements) {
-      System.arraycopy(unsorted, each.start - start, bytes, size, each.end - each.start);
-      size += each.end - each.start;
+    int length = size - start;
+    if (length > bytes.length - size) {
+      bytes = Arrays.copyOf(bytes, size + length);
     }
+    int next = size;
+    for (Element each : elements) {
+      System.arraycopy(bytes, each.start, bytes, next, each.end - each.start);
+      next += each.end - each.start;
+    }
+    System.arraycopy(bytes, size, bytes, start, length);
   }
 
   private static boolean ascend(List<Element> elements) {
@@ -193,8 +208,8 @@ final class CborWriter {
   }
 
   private void reserve(int length) {
+    Limits.checkBytes((long) size + length);
     if (length > bytes.length - size) {
-      Limits.checkBytes((long) size + length);
       bytes = Arrays.copyOf(bytes, Math.min(RecordCodec.MAX_BYTES, 2 * size + length + 32));
     }
   }
@@ -217,8 +232,15 @@ final class CborWriter {
     return Arrays.equals(bytes, 0, size, other, 0, other.length);
   }
 
-  /** Returns the bytes. It is the last call. */
-  byte[] finish() {
-    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+  byte[] toBytes() {
+    return Arrays.copyOf(bytes, size);
+  }
+
+  /** Leaves the buffer to the next writer of this thread. */
+  @Override
+  public void close() {
+    if (bytes.length <= MAX_SPARE_BYTES) {
+      spare[0] = bytes;
+    }
   }
 }

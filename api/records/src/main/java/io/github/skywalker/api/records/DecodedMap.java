@@ -31,9 +31,9 @@ final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
     if (key instanceof String && keyShape == Scalars.TEXT) {
       return key;
     }
-    CborWriter out = new CborWriter(0);
+    try (CborWriter out = new CborWriter()) {
     out.write(keyShape, key);
-    return out.itemOf(key, 0);
+    return out.itemOf(key, 0);}
   }
 
   /** Returns the index of a key; -1 if the map lacks it. */

@@ -3,6 +3,7 @@ package io.github.skywalker.api.records;
 import io.github.skywalker.api.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,6 @@ public final class RecordCodec<T> implements Codec<T> {
   /** The most levels of one value. A sealed interface and a map take two each. */
   public static final int MAX_DEPTH = 64;
 
-  private static final int MAX_EXPECTED_SIZE = 4096;
-
   /** Each machine of thousands of groups asks for the codecs of its rows. */
   private static final ClassValue<RecordCodec<?>> BY_CLASS =
       new ClassValue<>() {
@@ -50,9 +49,6 @@ public final class RecordCodec<T> implements Codec<T> {
   private final String name;
   private final Shape shape;
   private final int version;
-
-  /** The size of a recent value. Threads may see any such size, because it affects no result. */
-  private int expectedSize;
 
   RecordCodec(Type type, String name, Shape shape) {
     this.type = type;
@@ -117,7 +113,7 @@ public final class RecordCodec<T> implements Codec<T> {
    * @throws IllegalArgumentException if the value cannot be encoded
    */
   public int versionOf(T value) {
-    return version == 0 ? 0 : write(value).version();
+    return version == 0 ? 0 : write(value, CborWriter::version);
   }
 
   /**
@@ -131,21 +127,16 @@ public final class RecordCodec<T> implements Codec<T> {
   }
 
   byte[] encodeAny(@Nullable Object value) {
-    return write(value).finish();
+    return write(value, CborWriter::toBytes);
   }
 
-  private CborWriter write(@Nullable Object value) {
-    int expected = expectedSize;
-    CborWriter out = new CborWriter(expected);
-    try {
+  private <R> R write(@Nullable Object value, Function<CborWriter, R> result) {
+    try (CborWriter out = new CborWriter()) {
       out.write(shape, value);
+      return result.apply(out);
     } catch (Mismatch mismatch) {
       throw invalid("Cannot encode ", name, mismatch);
     }
-    if (out.size() != expected) {
-      expectedSize = Math.min(out.size(), MAX_EXPECTED_SIZE);
-    }
-    return out;
   }
 
   /**
@@ -157,9 +148,8 @@ public final class RecordCodec<T> implements Codec<T> {
   @Override
   @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
   public T decode(byte[] bytes) throws IOException {
-    try {
+    try (CborWriter again = new CborWriter()) {
       Object value = shape.read(new CborReader(bytes, 0, bytes.length));
-      CborWriter again = new CborWriter(bytes.length);
       again.write(shape, value);
       if (!again.hasWritten(bytes)) {
         throw new Mismatch(

@@ -184,11 +184,11 @@ class RecordCodecTest {
   @Test
   void theBytesCannotSelectAnotherClass() {
     for (String name : List.of(Figure.Dot.class.getName(), "Unchecked", "a\nb")) {
-      CborWriter out = new CborWriter(0);
+      CborWriter out = new CborWriter();
       out.beginFields(1);
       out.text(name);
       out.beginFields(0);
-      byte[] bytes = out.finish();
+      byte[] bytes = out.toBytes();
       assertFails(
           IOException.class,
           "does not know the type \"" + name.replace('\n', '?') + '"',
@@ -322,6 +322,20 @@ class RecordCodecTest {
         IllegalArgumentException.class,
         "has changed while it was encoded",
         () -> RecordCodec.of(new TypeOf<List<Long>>() {}).encode(shrinking));
+  }
+
+  record Nosy(String text) {
+    @Override
+    public String text() {
+      byte[] unused = RecordCodec.of(String.class).encode("something else");
+      return text;
+    }
+  }
+
+  @Test
+  void anAccessorMayUseACodec() throws IOException {
+    assertReturns(
+        RecordCodec.of(new TypeOf<List<Nosy>>() {}), List.of(new Nosy("a"), new Nosy("b")));
   }
 
   record Zoned(List<Optional<ZonedDateTime>> times) {}
