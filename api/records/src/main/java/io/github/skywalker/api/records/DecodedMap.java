@@ -32,8 +32,9 @@ final class DecodedMap extends AbstractMap<@Nullable Object, @Nullable Object> {
       return key;
     }
     try (CborWriter out = new CborWriter()) {
-    out.write(keyShape, key);
-    return out.itemOf(key, 0);}
+      out.write(keyShape, key);
+      return out.itemOf(key, 0);
+    }
   }
 
   /** Returns the index of a key; -1 if the map lacks it. */

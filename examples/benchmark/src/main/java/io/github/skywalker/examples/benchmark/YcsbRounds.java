@@ -32,7 +32,7 @@ final class YcsbRounds {
   @Mixin final ComparedPrograms programs = new ComparedPrograms();
 
   @Option(names = "--records", paramLabel = "N", description = "rows of 10 fields of 100 bytes")
-  private int records = 100_000;
+  private int records = 50_000;
 
   @Option(names = "--threads", paramLabel = "N", description = "threads of YCSB's client")
   private int threads = 128;
@@ -50,7 +50,7 @@ final class YcsbRounds {
   @Option(
       names = "--warmup",
       paramLabel = "TIME",
-      defaultValue = "60s",
+      defaultValue = "90s",
       description = "load on each system before its first round")
   private Duration warmup = Duration.ZERO;
 

@@ -46,7 +46,6 @@ final class EtcdRows {
   private static final String RANGE = "/etcdserverpb.KV/Range";
   private static final String TXN = "/etcdserverpb.KV/Txn";
 
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Pair(ByteString key, long revision, byte[] value) {}
 
   private EtcdRows() {}

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class UserTable extends TableMachine {
   record Insert(String key, Map<String, byte[]> fields) implements Command<@Nullable Void> {}
 
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Update(String key, String field, byte[] value) implements Command<@Nullable Void> {}
 
   record Read(String key) implements Query<Map<String, byte[]>> {}
@@ -46,12 +45,12 @@ final class UserTable extends TableMachine {
   record Caller(ServiceShards shards) implements RowStore {
     @Override
     public CompletableFuture<?> insert(String key, Map<String, byte[]> fields) {
-      return shards.of(key).call(new Insert(key, fields));
+      return shards.of(key).<@Nullable Void>call(new Insert(key, fields));
     }
 
     @Override
     public CompletableFuture<?> update(String key, String field, byte[] value) {
-      return shards.of(key).call(new Update(key, field, value));
+      return shards.of(key).<@Nullable Void>call(new Update(key, field, value));
     }
 
     @Override
