@@ -1,5 +1,7 @@
 package io.github.skywalker.spring;
 
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.coordination.Expiry;
 import io.github.skywalker.coordination.SharedMap;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -37,13 +40,16 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private static final long NO_VERSION = Long.MAX_VALUE;
 
   private static final Executor AFTER_PAUSE =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final SharedMap map;
   private final JobLocks jobs;
   private final Startup startup = new Startup();
   private volatile boolean hasAnswered;
   private volatile boolean isClosed;
+
+  /** The failure of the last attempt, while a repetition in the background awaits an answer. */
+  private volatile @Nullable Throwable outage;
 
   MapLockProvider(SharedMap map, JobLocks jobs) {
     this.jobs = jobs;
@@ -72,6 +78,12 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
     isClosed = true;
   }
 
+  /** Whether a call has failed because the group has not answered in time. */
+  private static boolean isSilence(Throwable failure) {
+    return failure.getCause() instanceof NodeException cause
+        && (cause.status() == Status.TIMEOUT || cause.status() == Status.CANCELLED);
+  }
+
   private static Duration timeUntil(Instant end) {
     return Duration.between(ClockProvider.now(), end);
   }
@@ -92,10 +104,17 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
     Optional<SimpleLock> take() {
       Duration atMost = lockConfiguration.getLockAtMostFor();
       boolean isFirst = !hasAnswered && startup.isRecent();
+      Throwable known = outage;
+      if (known != null) { // Another wait would block the other jobs of the scheduler's thread.
+        throw new LockException("The lock " + key + " cannot be taken", known);
+      }
       boolean isTaken;
       try {
         isTaken = map.compareAndSet(key, SharedMap.ABSENT, owner, expiryAfter(atMost)).join();
       } catch (CompletionException failed) {
+        if (!isFirst && isSilence(failed)) {
+          outage = failed;
+        }
         abandon();
         if (isFirst) {
           log.info("The job {} is skipped, because the cluster has not started yet.", key);
@@ -163,7 +182,10 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
       freeInBackground(Instant.EPOCH);
     }
 
-    /** Repeats the attempt until the group answers, or the entry has expired by itself. */
+    /**
+     * Repeats the attempt until the group answers, or the entry has expired by itself. During an
+     * outage, it continues after that, because the answer ends the outage.
+     */
     private void freeInBackground(Instant end) {
       // Writes keep their order. So after this one, no earlier write is still on its way.
       var unused =
@@ -173,7 +195,10 @@ final class MapLockProvider implements ExtensibleLockProvider, AutoCloseable {
                   (wasHeld, failure) -> {
                     boolean mayExist =
                         !timeUntil(lockConfiguration.getLockAtMostUntil()).isNegative();
-                    if (failure != null && mayExist && !isClosed) {
+                    if (failure == null || !isSilence(failure)) {
+                      outage = null;
+                    }
+                    if (failure != null && (mayExist || outage != null) && !isClosed) {
                       AFTER_PAUSE.execute(() -> freeInBackground(end));
                     }
                   });

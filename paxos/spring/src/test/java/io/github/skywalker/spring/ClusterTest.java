@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -198,13 +199,20 @@ class ClusterTest {
     awaitReadiness(node, Status.OUT_OF_SERVICE);
     awaitReadiness(client, Status.OUT_OF_SERVICE);
     assertEquals(Status.UP, health(node, "liveness"));
-    assertThrows(LockException.class, () -> lockOfJob(node));
+    LockException waited = assertThrows(LockException.class, () -> lockOfJob(node));
+    LockException next = assertThrows(LockException.class, () -> lockOfJob(node));
+    assertSame(waited.getCause(), next.getCause(), "the next job does not wait for the group");
 
     applications.start(applications.ofNode(1, more));
     awaitReadiness(client, Status.UP);
     Await.slowly(60, "the lock that no job has")
         .ignoreException(LockException.class)
         .until(() -> lockOfJob(client), Optional::isPresent)
+        .orElseThrow()
+        .unlock();
+    Await.slowly(60, "the end of the outage")
+        .ignoreException(LockException.class)
+        .until(() -> lockOfJob(node), Optional::isPresent)
         .orElseThrow()
         .unlock();
   }
