@@ -104,19 +104,16 @@ class CostOfDecodingTest {
 
   record Transfer(String from, String to, long amount) {}
 
-  private static long allocatedBytes() {
-    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
-  }
-
   @Test
   void aSmallRecordIsEncodedAndDecodedWithLittleMemory() throws IOException {
     RecordCodec<Transfer> codec = RecordCodec.of(Transfer.class);
     Transfer transfer = new Transfer("Ann", "Bob", 7);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long least = Long.MAX_VALUE;
     for (int round = 0; round < 100; round++) {
-      long before = allocatedBytes();
+      long before = threads.getCurrentThreadAllocatedBytes();
       Transfer decoded = codec.decode(codec.encode(transfer));
-      least = Math.min(least, allocatedBytes() - before);
+      least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
       assertEquals(transfer, decoded);
     }
     assertTrue(least < 1_000, least + " bytes");
