@@ -123,7 +123,8 @@ public interface ClusterControl {
   /**
    * Makes this node, and all nodes that are connected to it, share the masters of their groups
    * evenly now. This includes the groups with {@link GroupOptions#balanceMaster} false, whose
-   * masters otherwise stay where they are. The masters move during the next seconds.
+   * masters otherwise stay where they are. The masters move during the next seconds. A node that
+   * still catches up gets its share afterwards.
    *
    * @return {@link Status#OK} when all nodes have begun; otherwise a refusal, whose detail names
    *     the nodes that have not

@@ -143,6 +143,9 @@ public final class MasterBalancer {
   /** Whether a user has asked to balance the masters of all groups now. */
   private volatile boolean isRequested;
 
+  /** Whether the last request is repeated when all nodes have caught up, and can get masters. */
+  private boolean repeatsRequest;
+
   /** Whether groups without automatic balancing are being balanced, at a user's request. */
   private boolean movesOthers;
 
@@ -253,8 +256,9 @@ public final class MasterBalancer {
     if (seen > began - moving.size() && pausedUntil - now < quietNanos) {
       pausedUntil = now + quietNanos; // Other nodes hand over, or elect masters.
     }
-    if (isRequested) {
+    if (isRequested || (repeatsRequest && links.catchingUp().isEmpty())) {
       isRequested = false;
+      repeatsRequest = !links.catchingUp().isEmpty();
       movesOthers = true;
       isDue = true;
       pausedUntil = now;
