@@ -30,6 +30,9 @@ public final class DisputeOperator {
 
   private static final int PATIENCE_LEASES = 6;
 
+  /** See {@link #singleOut}. */
+  private record Outsider(Host host, int group, Runnable then) {}
+
   private final Script script;
   private final Agenda agenda;
   private final Divergences divergences;
@@ -47,6 +50,8 @@ public final class DisputeOperator {
   /** The time until which the digests of each host are wrong. */
   private final Map<Host, Long> wrongUntil = new HashMap<>();
 
+  private Optional<Outsider> outsider = Optional.empty();
+
   public DisputeOperator(Script script, Agenda agenda, Divergences divergences) {
     this.divergences = divergences;
     this.script = script;
@@ -57,8 +62,53 @@ public final class DisputeOperator {
   /** Returns the present error in the digests of a host; empty if the run has no digests. */
   public Optional<Byte> digestError(Host host) {
     boolean isWrong =
-        !agenda.hasStopped() && script.fabric.scheduler().now() < wrongUntil.getOrDefault(host, 0L);
+        !agenda.hasStopped()
+            && !isCorrecting()
+            && outsider
+                .map(only -> only.host == host)
+                .orElse(script.fabric.scheduler().now() < wrongUntil.getOrDefault(host, 0L));
     return hasDigests() ? Optional.of((byte) (isWrong ? 1 + host.id() % 2 : 0)) : Optional.empty();
+  }
+
+  /**
+   * Whether a wrong decision awaits its correction. That call would also end a further dispute, and
+   * then rightly succeeds for a node that has the wrong state already.
+   */
+  private boolean isCorrecting() {
+    return mistaken.stream().map(calls::get).anyMatch(call -> call != null && call.isAlive());
+  }
+
+  /**
+   * Gives only one host wrong digests, and names it in a group whose states are all equal.
+   *
+   * @param then runs when that decision has succeeded
+   */
+  public void singleOut(Host host, int group, Runnable then) {
+    outsider = Optional.of(new Outsider(host, group, then));
+  }
+
+  /** Ends {@link #singleOut}, whose action then no longer runs. */
+  public void singleOutNone() {
+    outsider = Optional.empty();
+  }
+
+  private void nameOutsider(Host host, Outsider named) {
+    Runnable decided =
+        () -> {
+          if (outsider.equals(Optional.of(named))) {
+            singleOutNone();
+            named.then.run();
+          }
+        };
+    name(
+        host,
+        named.group,
+        named.host.nodeId(),
+        status -> {
+          if (status == Status.OK) {
+            script.fabric.scheduler().after(0, decided);
+          }
+        });
   }
 
   private boolean hasDigests() {
@@ -126,7 +176,9 @@ public final class DisputeOperator {
 
   private void decide(Host host, GroupReport report) {
     int group = report.group();
-    if (divergences.isOpen(group)) {
+    if (outsider.isPresent() && outsider.get().group == group) {
+      nameOutsider(host, outsider.get());
+    } else if (divergences.isOpen(group)) {
       inspect(host, report);
     } else if (divergences.isCorrected(group)) {
       anyOf(divergences.holders(group, false))

@@ -142,7 +142,7 @@ public final class SpecialRequests {
   }
 
   /** Proposes a bad command between others, so that they often share an instance. */
-  private void proposeBad(Host host, int group) {
+  public void proposeBad(Host host, int group) {
     propose(host, group, 0, false);
     propose(host, group, 0, true);
     propose(host, group, 0, false);

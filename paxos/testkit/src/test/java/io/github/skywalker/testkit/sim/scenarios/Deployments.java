@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -159,7 +160,7 @@ final class Deployments implements Orchestrator.Application {
   }
 
   /** Plays the steps of the run, and leaves only instances without a bug. */
-  void play() {
+  void play(TroubledDecisions decisions) {
     Map<Feature, Runnable> all = new LinkedHashMap<>();
     all.put(Feature.ROLLOUTS, () -> faults.during(this::rollOut));
     all.put(Feature.WIPES, this::wipeAll);
@@ -169,10 +170,15 @@ final class Deployments implements Orchestrator.Application {
     all.put(Feature.NEIGHBOURS, new Neighbour(stage, orchestrator, this)::play);
     List<Runnable> steps = new ArrayList<>();
     all.keySet().stream().filter(swarm::has).map(all::get).forEach(steps::add);
+    if (!steps.isEmpty()) {
+      Collections.shuffle(steps, new Random(script.random.nextLong()));
+    }
+    if (format.isOver()) {
+      steps.addAll(decisions.steps(orchestrator, faults));
+    }
     if (steps.isEmpty()) {
       return;
     }
-    Collections.shuffle(steps, new Random(script.random.nextLong()));
     orchestrator.adopt(orchestrator.wanted());
     new ManagedScript(script).play(steps.stream().<Runnable>map(step -> () -> play(step)).toList());
     stepBegan = OptionalLong.empty();
@@ -248,14 +254,19 @@ final class Deployments implements Orchestrator.Application {
         checkTrial(orchestrator.instances().get(count - 1), faulty);
       }
     }
-    if (!isOld) {
-      if (hasAbsence || script.random.nextBoolean()) {
-        orchestrator.awaitTerminations();
-      }
-      trigger(faulty);
+    if (!isOld && (hasAbsence || script.random.nextBoolean())) {
+      orchestrator.awaitTerminations();
     }
-    if (hasAbsence) {
-      missDispute();
+    Optional<Host> early = hasAbsence && !isOld ? spareFaultyMember(faulty) : Optional.empty();
+    if (early.isPresent()) {
+      missDecision(early.get(), () -> trigger(faulty));
+    } else {
+      if (!isOld) {
+        trigger(faulty);
+      }
+      if (hasAbsence) {
+        missDispute();
+      }
     }
     pass(script.random.nextInt(8), () -> false);
     repair(good, count);
@@ -332,16 +343,35 @@ final class Deployments implements Orchestrator.Application {
         .filter(orchestrator.instances()::contains)
         .filter(faults::mayStop)
         .findFirst()
-        .ifPresent(
-            absent -> {
-              script.fabric.trace().event(absent.id(), "is killed with a wrong state");
-              absent.kill();
-              pass(ABSENT_LEASES, () -> divergences.isCorrected(group));
-              absent.start();
-              if (divergences.isCorrected(group)) {
-                count(Feature.ABSENT_REPLICAS);
-              }
-            });
+        .ifPresent(absent -> missDecision(absent, () -> {}));
+  }
+
+  /** Returns one of two members with a build, if it may stop. It then never sees the dispute. */
+  private Optional<Host> spareFaultyMember(Build faulty) {
+    List<Host> members =
+        releases.soundMembers(releases.groups().get(0)).stream()
+            .filter(host -> orchestrator.instances().contains(host) && build(host) == faulty)
+            .toList();
+    return members.stream().skip(1).filter(faults::mayStop).findFirst();
+  }
+
+  /** Keeps a host down during an action and the decision that follows, and queries it at once. */
+  private void missDecision(Host absent, Runnable action) {
+    int group = releases.groups().get(0).group().group();
+    script.fabric.trace().event(absent.id(), "is killed before a decision");
+    absent.kill();
+    action.run();
+    pass(ABSENT_LEASES, () -> divergences.isCorrected(group));
+    absent.start();
+    if (divergences.isCorrected(group)) {
+      count(Feature.ABSENT_REPLICAS);
+      BooleanSupplier isOpen =
+          () -> absent.isOpen() && Script.node(absent).groups().contains(group);
+      pass(ABSENT_LEASES, isOpen);
+      if (isOpen.getAsBoolean()) {
+        divergences.query(absent, group);
+      }
+    }
   }
 
   /** A rollout that is stuck has one instance too many, or one that is not ready. */

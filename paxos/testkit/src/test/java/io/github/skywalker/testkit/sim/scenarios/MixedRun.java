@@ -224,7 +224,7 @@ final class MixedRun {
     boolean backsUpFirst = hasBackup && format.isInUse() && script.random.nextBoolean();
     try (SimulatedBackup early = backsUpFirst ? feeds.backUp() : null) {
       beginLoads();
-      deployments.play();
+      deployments.play(new TroubledDecisions(script, releases, clients, disputes, requests));
       playFaults();
       boolean hasRecovered = !script.hasFailed() && recover();
       if (hasRecovered && hasBackup) {

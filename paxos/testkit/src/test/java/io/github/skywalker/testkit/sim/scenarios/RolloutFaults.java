@@ -103,7 +103,7 @@ final class RolloutFaults {
   }
 
   /** A rollout does not notice a lost disk with a fixed name before it stops the next instance. */
-  private void loseInstance(Host victim) {
+  void loseInstance(Host victim) {
     victim.kill();
     if (script.swarm.has(Feature.EPHEMERAL_NODES)) {
       managed.emptyDisk(victim);
