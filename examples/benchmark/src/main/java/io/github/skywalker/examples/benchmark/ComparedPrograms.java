@@ -72,7 +72,9 @@ final class ComparedPrograms {
     programs.put(LIBRARY, program(ChildProcess.java(), options, own.getName()));
     for (String peer : peers == null ? List.<String>of() : peers) {
       String main = known.get(peer);
-      if (main == null) {
+      if (known.isEmpty()) {
+        throw new IllegalArgumentException("--peer: this command measures only the library");
+      } else if (main == null) {
         throw new IllegalArgumentException(
             "--peer: expected "
                 + String.join(" or ", new TreeSet<>(known.keySet()))

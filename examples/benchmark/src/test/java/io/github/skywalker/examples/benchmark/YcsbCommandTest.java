@@ -80,5 +80,8 @@ final class YcsbCommandTest {
   void anUnknownPeerIsRefused() {
     assertEquals(
         "--peer: expected etcd or rheakv; got other", execute(1, "ycsb", "--peer=other").strip());
+    assertEquals(
+        "--peer: this command measures only the library",
+        execute(1, "tables", "--peer=etcd").strip());
   }
 }
