@@ -2,6 +2,7 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.virtual.Wire;
@@ -33,6 +34,14 @@ public final class VirtualDialer implements ClientTransport {
 
   /** The size of all replies so far. */
   public long receivedBytes;
+
+  /** The requests with queries so far, and the replies with results. */
+  public int requests;
+
+  public int replies;
+
+  /** Whether the nodes of later connections say that they know runs of queries. */
+  public boolean takesQueryRuns = true;
 
   /** Creates the transport of a client, whose listeners a loop calls. */
   public VirtualDialer(VirtualPorts ports, Executor loop, UnaryOperator<Address> routing) {
@@ -110,7 +119,7 @@ public final class VirtualDialer implements ClientTransport {
               .setNamesNodes(true)
               .setKeepsAlive(true)
               .setTakesRuns(true)
-              .setTakesQueryRuns(true)
+              .setTakesQueryRuns(takesQueryRuns)
               .setRelays(true)
               .build();
       tell(() -> listener.opened(answer));
@@ -136,6 +145,8 @@ public final class VirtualDialer implements ClientTransport {
     @Override
     public void send(List<GroupRequest> requests) {
       List<GroupRequest> sent = List.copyOf(requests);
+      VirtualDialer.this.requests +=
+          (int) sent.stream().filter(each -> CallRequest.of(each).isQuery()).count();
       forth.carry(() -> node.handshake.visitors().received(this, sent));
     }
 
@@ -171,6 +182,7 @@ public final class VirtualDialer implements ClientTransport {
     @Override
     public void reply(GroupReply reply) {
       Runnable arrival = () -> tell(() -> listener.received(List.of(reply)));
+      replies += reply.getKind() == GroupReply.Kind.DONE ? 1 : 0;
       receivedBytes += reply.getSerializedSize();
       if (bytesPerSecond == 0) {
         arrival.run();

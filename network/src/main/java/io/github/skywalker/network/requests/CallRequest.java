@@ -27,7 +27,7 @@ public record CallRequest(
     String zone) {
 
   public static CallRequest of(GroupRequest message) {
-    boolean isRun = Runs.isRun(message);
+    boolean isRun = Runs.isOfQueries(message) && Runs.isRun(message);
     GroupRequest.Kind inRun =
         message.getNamesMachine() ? GroupRequest.Kind.QUERY_MACHINE : GroupRequest.Kind.QUERY;
     return new CallRequest(

@@ -136,15 +136,14 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
     this.announce = parts.announce();
     this.knownPeers = new KnownPeers(services.peers().events(), this);
     this.trace = MessageTrace.ifEnabled(options.id(), node);
+    int loopIndex = services.resources().loops().indexOfGroup(options.id());
     this.sender =
         new GroupSender(
             options.id(),
             services.peers().network(),
             parts,
-            services
-                .peers()
-                .announcers()
-                .get(services.resources().loops().indexOfGroup(options.id())),
+            services.peers().announcers().get(loopIndex),
+            services.peers().exchanges().get(loopIndex),
             trace);
   }
 

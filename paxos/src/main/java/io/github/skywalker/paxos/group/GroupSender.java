@@ -44,6 +44,7 @@ final class GroupSender implements Announcer.Holder {
   private final Network network;
   private final Source source;
   private final Announcer announcer;
+  private final ReadExchange exchange;
   private final @Nullable MessageTrace trace;
 
   /* The last announcement that was held back, with its receivers. Only the count changes often. */
@@ -62,11 +63,13 @@ final class GroupSender implements Announcer.Holder {
       Network network,
       Source source,
       Announcer announcer,
+      ReadExchange exchange,
       @Nullable MessageTrace trace) {
     this.group = group;
     this.network = network;
     this.source = source;
     this.announcer = announcer;
+    this.exchange = exchange;
     this.trace = trace;
   }
 
@@ -189,6 +192,10 @@ final class GroupSender implements Announcer.Holder {
       Message message = send.message();
       if (message instanceof Message.Learned answer && !answer.outvotes()) {
         source.serve(send.to(), answer);
+        continue;
+      }
+      if (exchange.takes(message) && source.decision().round() == 0) { // Rule H14.
+        exchange.add(send.to(), group, message);
         continue;
       }
       if (message != written) {

@@ -86,6 +86,7 @@ public record NodeServices(
    * @param checkpoints sends checkpoints to other nodes, and fetches theirs
    * @param comparison compares the states of machines with those of other nodes
    * @param announcers one for each group loop
+   * @param exchanges one for each group loop
    */
   public record Peers(
       Network network,
@@ -101,7 +102,8 @@ public record NodeServices(
       FounderTurns founders,
       WitnessRetention witnessLog,
       PeerEvents events,
-      List<Announcer> announcers) {}
+      List<Announcer> announcers,
+      List<ReadExchange> exchanges) {}
 
   /**
    * The bounds of all groups together.

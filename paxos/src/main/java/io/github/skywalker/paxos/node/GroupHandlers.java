@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.AnnouncementCodec;
+import io.github.skywalker.paxos.runtime.codec.ConfirmationCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.runtime.codec.Phase2Codec;
@@ -66,6 +67,7 @@ final class GroupHandlers {
     held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
     held.handle(heartbeats::receivedGrant, MessageCase.GRANT);
     held.handle(this::announced, MessageCase.ANNOUNCEMENTS);
+    held.handle(this::exchanged, MessageCase.CONFIRMATIONS);
     handle(this::toReplica, ofReplicas());
     handle(
         (group, node, message) -> toTransfers(transfers, group, node, message),
@@ -147,10 +149,21 @@ final class GroupHandlers {
 
   private void announced(int node, int boot, Envelope message) throws MalformedMessageException {
     for (var each : AnnouncementCodec.read(node, message.getAnnouncements())) {
-      Group group = groups.get(each.group());
-      if (group != null && !group.heartbeats().isStranger(node)) {
-        step(group, node, each.chosen(), Mailbox.cost(0), Runnables.doNothing());
-      }
+      stepIfOpen(each.group(), node, each.chosen());
+    }
+  }
+
+  /** Each replica answers only for itself. Rule R8. */
+  private void exchanged(int node, int boot, Envelope message) throws MalformedMessageException {
+    for (var each : ConfirmationCodec.read(message.getConfirmations())) {
+      stepIfOpen(each.group(), node, each.message());
+    }
+  }
+
+  private void stepIfOpen(int id, int node, Message message) {
+    Group group = groups.get(id);
+    if (group != null && !group.heartbeats().isStranger(node)) {
+      step(group, node, message, Mailbox.cost(0), Runnables.doNothing());
     }
   }
 

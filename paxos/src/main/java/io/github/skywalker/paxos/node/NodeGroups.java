@@ -26,6 +26,7 @@ import io.github.skywalker.paxos.group.PeerCopies;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
+import io.github.skywalker.paxos.group.ReadExchange;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointTransport;
@@ -171,7 +172,15 @@ public final class NodeGroups {
         witnessLog,
         new PeerEvents(
             resources.loops().ofHeartbeats(), resources.loops().ofGroups(), resources.clock()),
-        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::announcer).toList());
+        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::announcer).toList(),
+        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::exchange).toList());
+  }
+
+  private ReadExchange exchange(int loop) {
+    return new ReadExchange(
+        peers.network,
+        resources.loops().ofGroup(loop),
+        () -> resources.storage().directory().finalizedFormat() >= 8);
   }
 
   private Announcer announcer(int loop) {

@@ -31,6 +31,9 @@ class GroupSenderTest {
   private boolean hasFormat7 = true;
   private final Announcer announcer =
       new Announcer(new Recorder(), new Timers(), () -> NOW, () -> hasFormat7);
+  private boolean hasFormat8 = true;
+  private final ReadExchange exchange =
+      new ReadExchange(new Recorder(), timers::add, () -> hasFormat8);
   private final GroupSender sender = senderOf(0);
 
   private GroupSender senderOf(int group) {
@@ -46,7 +49,7 @@ class GroupSenderTest {
             return Decision.NONE;
           }
         };
-    return new GroupSender(group, new Recorder(), source, announcer, null);
+    return new GroupSender(group, new Recorder(), source, announcer, exchange, null);
   }
 
   private static List<Ready.Send> toAll(Message message) {
@@ -99,6 +102,22 @@ class GroupSenderTest {
     choose(senderOf(2), 0);
     timers.remove().run();
     assertEquals(List.of("CHOSEN 2", "CHOSEN 2", "CHOSEN 3", "CHOSEN 3"), sent);
+    assertTrue(timers.isEmpty());
+  }
+
+  @Test
+  void fromFormat8OnTheConfirmationsOfReadsShareOneMessageForEachPeer() {
+    senderOf(1).send(toAll(new Message.Confirm(BALLOT, 1)));
+    senderOf(2).send(toAll(new Message.Confirm(BALLOT, 5)));
+    senderOf(3).send(List.of(new Ready.Send(2, new Message.Confirm(BALLOT, 0)))); // For a lease.
+    timers.remove().run();
+    assertEquals(List.of("CONFIRM 2", "CONFIRMATIONS 2", "CONFIRMATIONS 3"), sent);
+
+    sent.clear();
+    hasFormat8 = false;
+    senderOf(1).send(toAll(new Message.Confirm(BALLOT, 2)));
+    senderOf(2).send(toAll(new Message.Confirm(BALLOT, 6)));
+    assertEquals(List.of("CONFIRM 2", "CONFIRM 3", "CONFIRM 2", "CONFIRM 3"), sent);
     assertTrue(timers.isEmpty());
   }
 

@@ -382,6 +382,7 @@ public final class MessageCodec {
         case HEARTBEAT,
             GRANT,
             ANNOUNCEMENTS,
+            CONFIRMATIONS,
             CHECKPOINT_OFFER,
             PIECE_WANTED,
             PIECE,

@@ -162,6 +162,21 @@ final class RelayBoundsTest {
   }
 
   @Test
+  void eachQueryOfARunHasItsOwnAttempt() {
+    long later = RelayTickets.LOST_NANOS;
+    List<ByteString> questions = List.of(ByteString.EMPTY, ByteString.EMPTY);
+    Ticket run = open(request(GroupRequest.Kind.QUERY_RUN, "g", 1_024).addAllValues(questions), 0);
+    GroupRequest.Builder probe = request(GroupRequest.Kind.PROBE, "g", 1_025);
+
+    assertEquals(GroupReply.Kind.WORKING, requireNonNull(tickets.answer(probe.build())).getKind());
+    tickets.answered(NODE, reply(open(probe, later), GroupReply.Kind.WORKING).build(), later);
+
+    assertEquals(List.of(), tickets.endLost(later + 1));
+    assertEquals(List.of(run), tickets.endLost(2 * later + 1));
+    assertNull(tickets.answer(probe.build()));
+  }
+
+  @Test
   void aSlowQueryKeepsItsPlaceWhileItsNodeConfirmsIt() {
     long later = RelayTickets.LOST_NANOS;
     Ticket slow = open(query("g", 1), 0);

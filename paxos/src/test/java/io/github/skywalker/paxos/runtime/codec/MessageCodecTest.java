@@ -65,6 +65,7 @@ class MessageCodecTest {
           Envelope.MessageCase.HEARTBEAT,
           Envelope.MessageCase.GRANT,
           Envelope.MessageCase.ANNOUNCEMENTS,
+          Envelope.MessageCase.CONFIRMATIONS,
           Envelope.MessageCase.CHECKPOINT_OFFER,
           Envelope.MessageCase.PIECE_WANTED,
           Envelope.MessageCase.PIECE,

@@ -2,7 +2,7 @@ package io.github.skywalker.examples.benchmark.system;
 
 import java.util.List;
 
-/** An endpoint that only proposes, and has no replicas. */
+/** An endpoint without replicas. */
 public abstract class ClientEndpoint extends LoadedEndpoint {
 
   protected ClientEndpoint(int groups) {
@@ -11,7 +11,7 @@ public abstract class ClientEndpoint extends LoadedEndpoint {
 
   @Override
   public void read(int group, Done done) {
-    throw new UnsupportedOperationException("A client is measured without reads");
+    throw new UnsupportedOperationException("The client of this system is measured without reads");
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.github.skywalker.examples.benchmark.system;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
-import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StreamCheckpoint;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * compared. It supports checkpoints, so that the log is cleaned in a long run as in a real
  * application.
  */
-public final class CountingMachine implements StateMachine, StreamCheckpoint {
+public final class CountingMachine implements QueryMachine, StreamCheckpoint {
 
   /** Written by the apply loop only. */
   private volatile Digest digest = Digest.NOTHING;
@@ -35,6 +36,12 @@ public final class CountingMachine implements StateMachine, StreamCheckpoint {
     }
     digest = new Digest(digest.executed() + executions.size(), hash);
     return new @Nullable Object[executions.size()];
+  }
+
+  /** Answers each question with the number of executed values. */
+  @Override
+  public byte[] query(byte[] question) {
+    return Longs.toByteArray(digest.executed());
   }
 
   @Override

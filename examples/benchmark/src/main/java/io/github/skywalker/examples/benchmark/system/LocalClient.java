@@ -1,6 +1,9 @@
 package io.github.skywalker.examples.benchmark.system;
 
+import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.client.Client;
+import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import java.io.IOException;
 import java.util.List;
@@ -10,16 +13,35 @@ import java.util.stream.IntStream;
 public final class LocalClient extends ClientEndpoint {
 
   private final Client client;
+  private final List<GroupHandle> handles;
   private final List<Proposer> groups;
+  private final byte[] question;
+  private volatile ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
 
   public LocalClient(List<String> addresses, Workload work) throws IOException {
     super(work.groups());
     this.client = Client.connect(addresses.toArray(String[]::new));
-    this.groups =
+    this.handles =
         IntStream.range(0, work.groups())
-            .mapToObj(ManagedNodes::nameOf)
-            .map(name -> Proposer.of(client.group(name), work.tuning().call))
+            .<GroupHandle>mapToObj(group -> client.group(ManagedNodes.nameOf(group)))
             .toList();
+    this.groups = handles.stream().map(group -> Proposer.of(group, work.tuning().call)).toList();
+    this.question = new byte[work.valueBytes()];
+  }
+
+  @Override
+  public void begin(Load load) {
+    consistency = ReadConsistency.valueOf(load.consistency().name());
+    super.begin(load);
+  }
+
+  @Override
+  public void read(int group, Done done) {
+    var unused =
+        handles
+            .get(group)
+            .query(question, consistency)
+            .whenComplete((answer, failed) -> done.done(failed == null ? Fate.DONE : Fate.NEVER));
   }
 
   @Override

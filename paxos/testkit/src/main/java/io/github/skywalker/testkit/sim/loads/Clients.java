@@ -21,6 +21,7 @@ import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
@@ -224,6 +225,13 @@ public final class Clients {
                 ? ReadConsistency.LEASE
                 : ReadConsistency.LINEARIZABLE;
     read(host, group, consistency);
+    if (swarm.seed.scenario() == Scenario.READS) { // Their confirmations share messages. Rule R8.
+      for (int other : List.copyOf(host.process().api().groups())) {
+        if (other != group) {
+          read(host, other, consistency);
+        }
+      }
+    }
   }
 
   public Operation read(Host host, int group, ReadConsistency consistency) {

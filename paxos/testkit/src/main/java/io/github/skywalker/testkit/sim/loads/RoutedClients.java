@@ -147,12 +147,13 @@ public final class RoutedClients {
         "query",
         2 * script.swarm.proposeEveryNanos,
         operator,
-        (random, host, group) ->
-            query(
-                host,
-                group.id,
-                CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size())),
-                count -> {}));
+        (random, host, group) -> {
+          ReadConsistency consistency = CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size()));
+          // Several queries share a request. Rule E21.
+          for (int left = random.nextInt(4) == 0 ? 3 : 1; left > 0; left--) {
+            query(host, group.id, consistency, count -> {});
+          }
+        });
   }
 
   interface Request {

@@ -56,6 +56,7 @@ final class EarlyVotes {
   private static boolean binds(Envelope message) {
     return switch (message.getMessageCase()) {
       case PREPARE, PROMISE, ACCEPT, ACCEPTED, VOTED, CONFIRMED, LEADS -> true;
+      case CONFIRMATIONS -> message.getConfirmations().getAreAnswersList().contains(true);
       default -> false;
     };
   }

@@ -266,6 +266,9 @@ public final class Fabric {
     }
     byte[] bytes = message.toByteArray();
     figures.count("messages");
+    if (message.hasConfirmations()) {
+      figures.count("confirmations that share a message");
+    }
     sentBytes += bytes.length;
     idleGroups.sent(from, to, message);
     long stalled = conditions.stalledUntil(from, to);

@@ -51,6 +51,10 @@ public final class IdleGroups {
       for (int group : message.getAnnouncements().getGroupsList()) {
         active(from, group, "an announcement to " + to);
       }
+    } else if (message.hasConfirmations()) {
+      for (int group : message.getConfirmations().getGroupsList()) {
+        active(from, group, "a confirmation to " + to);
+      }
     } else if (isOfGroup(message)) {
       active(from, message.getGroup(), message.getMessageCase() + " to " + to);
     } else if (message.hasLinkProbe() && probing.containsKey(List.of(from, to))) {

@@ -17,7 +17,7 @@ public enum Scenario {
   /** Fast failover from masters that are dead, or alive behind closed connections. */
   FAILOVERS,
 
-  /** Reads at a master that was replaced and does not know it. */
+  /** Reads in several groups at once, at a master that was replaced and does not know it. */
   READS,
   /** Masters on suspended machines, and clocks with different rates. */
   CLOCKS,

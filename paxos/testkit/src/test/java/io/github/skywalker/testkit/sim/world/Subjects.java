@@ -44,6 +44,8 @@ public final class Subjects {
               .part("reads", 0, 0.2);
       case READS ->
           small()
+              .yes("many groups")
+              .part("groups", 0.25, 0.6)
               .always(Fault.WANDERING_CUTS)
               .often(Fault.STALLS, Fault.PAUSES, Fault.PARTED_PAIRS)
               .part("strikes of STALLS", 0.6, 1)
@@ -383,7 +385,8 @@ public final class Subjects {
       case SWARM -> List.of();
       case LEASES -> List.of("pairs parted", "masterships");
       case FAILOVERS -> List.of("leaders that wait for an earlier lease");
-      case READS -> List.of("reads at a leader who is deposed");
+      case READS ->
+          List.of("reads at a leader who is deposed", "confirmations that share a message");
       case CLOCKS -> List.of("suspensions", "masterships");
       case BALLOTS -> List.of("cuts that wander", "masterships", "answers echoed");
       case MEMBERSHIPS -> List.of("membership changes");
