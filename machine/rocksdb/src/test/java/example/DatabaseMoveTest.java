@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -114,7 +115,7 @@ class DatabaseMoveTest {
 
   private void assertBalances(int group) throws Exception {
     for (Node node : nodes) {
-      node.readBarrier(group, ReadConsistency.LINEARIZABLE).get();
+      LocalReplica.of(node, group).readBarrier(ReadConsistency.LINEARIZABLE).get();
       assertEquals(30, balance(node, group, 7));
       assertEquals(70, balance(node, group, 100));
       for (int account = ACCOUNTS - 1; account > 100; account -= 199) {

@@ -176,7 +176,7 @@ public interface ClusterControl {
    *       method began to change the group. The method waits for this up to {@link
    *       GroupOptions#proposeTimeout} in each group. First start the new node as a follower of the
    *       groups ({@link GroupOptions.Builder#follow}). If it has much to learn, watch its progress
-   *       with {@link Node#report}, and call this method again.
+   *       with {@link LocalReplica#report}, and call this method again.
    *   <li>A replacement is a single change, so the number of members stays the same. If both nodes
    *       are already members, the old one is removed. If the old one is not a member, nothing
    *       changes.

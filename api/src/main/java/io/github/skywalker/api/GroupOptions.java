@@ -237,10 +237,10 @@ public final class GroupOptions {
    * always wait for a master that only falls silent. The option has an effect only if {@link
    * #useMaster} is true, and all members have told each other that they have set it.
    *
-   * <p>The successor takes proposals and reads at once. {@link Node#isMaster} becomes true on it,
-   * and the membership can change, only when the former lease must have ended, so there is still at
-   * most one master. That master may miss values of its successor, so {@link ReadConsistency#LEASE}
-   * is served as {@link ReadConsistency#LINEARIZABLE}.
+   * <p>The successor takes proposals and reads at once. {@link LocalReplica#isMaster} becomes true
+   * on it, and the membership can change, only when the former lease must have ended, so there is
+   * still at most one master. That master may miss values of its successor, so {@link
+   * ReadConsistency#LEASE} is served as {@link ReadConsistency#LINEARIZABLE}.
    *
    * <p>To switch the option off again, keep each node stopped for one lease before it starts
    * without the option.
@@ -612,9 +612,10 @@ public final class GroupOptions {
 
     /**
      * Makes this node a follower of a group that other nodes founded. A follower learns and applies
-     * all values, serves reads after {@link Node#readBarrier}, and helps other nodes to catch up.
-     * It does not vote, and proposes only with {@link GroupOptions#followersPropose}. It becomes a
-     * member when a membership change adds it. A member that is removed becomes a follower.
+     * all values, serves reads after {@link LocalReplica#readBarrier}, and helps other nodes to
+     * catch up. It does not vote, and proposes only with {@link GroupOptions#followersPropose}. It
+     * becomes a member when a membership change adds it. A member that is removed becomes a
+     * follower.
      *
      * @param nodes the nodes to learn from first, in addition to {@link NodeOptions#seeds}; at
      *     least one. They can be members, followers or former members: this node finds the present

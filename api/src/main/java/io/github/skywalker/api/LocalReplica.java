@@ -121,9 +121,10 @@ public interface LocalReplica {
   GroupReport report();
 
   /**
-   * Like {@link GroupHandle#hasRoom}, for the proposals of this node by the id of the group. A
-   * static group has no handle, and needs this call. It is true for a group that this node cannot
-   * propose to, so that the next proposal reports the cause.
+   * Like {@link GroupHandle#hasRoom}, for the proposals of this node by the id of the group. It
+   * also works for a static group, which has no handle, and for a managed group without a replica
+   * on this node. It is true for a group that this node cannot propose to, so that the next
+   * proposal reports the cause.
    */
   boolean hasRoom();
 

@@ -5,6 +5,6 @@ package io.github.skywalker.api;
  *
  * @param member the master
  * @param version the instance of the master entry. Every new mastership has a higher version.
- *     {@link Node#fencingToken} returns that of the node's own mastership.
+ *     {@link LocalReplica#fencingToken} returns that of the node's own mastership.
  */
 public record Master(Member member, long version) {}

@@ -7,9 +7,9 @@ import java.util.Optional;
 public interface MasterListener {
 
   /**
-   * Called when the master changes. It names this node only while {@link Node#isMaster} is true.
-   * When the lease of this node ends, it is called at once with an empty master, also if this node
-   * is cut off. So a job can start when the listener names its own node, and stop at any other
+   * Called when the master changes. It names this node only while {@link LocalReplica#isMaster} is
+   * true. When the lease of this node ends, it is called at once with an empty master, also if this
+   * node is cut off. So a job can start when the listener names its own node, and stop at any other
    * call. A process can pause at any time, so pass the {@link Master#version} to other systems as a
    * fencing token.
    *

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * node, by the id that {@link GroupHandle#create} returns. A <i>static</i> group has the id and the
  * members of its {@link GroupOptions}, and is reached only from the nodes that host it.
  *
- * <p>The other calls with the id of a group, such as {@link #read}, {@link #report} and {@link
- * #master}, need a replica on this node. The replica of a managed group can move to another node at
- * any time.
+ * <p>{@link #replica} has the calls that need a replica on this node, such as reads of its
+ * machines. {@link #control} has those of an operator.
  *
  * <p>Thread: any. No method blocks, except {@link #close()} and {@link #close(Duration)}. The
  * futures that the methods return are completed on the callback executor. If a call is refused, its
@@ -49,7 +48,8 @@ public interface Node extends GroupAccess, AutoCloseable {
 
   /**
    * Returns the replica of a group on this node, for reads of its machines, and for its master, its
-   * members and its state. The call sends no message.
+   * members and its state. The call sends no message. The replica of a managed group can move to
+   * another node at any time.
    *
    * @param group the id of the group
    * @return empty if the group is not open on this node
@@ -131,72 +131,6 @@ public interface Node extends GroupAccess, AutoCloseable {
   }
 
   /**
-   * Like {@link GroupHandle#hasRoom}, for a static or managed group with an id. It is true for a
-   * group that this node cannot propose to, so that the next proposal reports the cause.
-   */
-  default boolean hasRoom(int group) {
-    throw new UnsupportedOperationException("This node does not know its waiting proposals");
-  }
-
-  /** Like {@link GroupHandle#awaitRoom}, for a static or managed group with an id. */
-  default CompletableFuture<Void> awaitRoom(int group) {
-    throw new UnsupportedOperationException("This node does not know its waiting proposals");
-  }
-
-  /**
-   * Waits until the state machines of this node are recent enough for a read. With {@link
-   * ReadConsistency#LINEARIZABLE}, they have then applied everything that any node acknowledged
-   * before the call.
-   *
-   * <p>The machines continue to execute during the read, so a machine that other threads read must
-   * be thread-safe.
-   *
-   * @param group the id of the group
-   * @param consistency how recent the state must be
-   * @return an instance that the machines have applied. The future fails with {@link NodeException}
-   *     if this takes longer than {@link GroupOptions#proposeTimeout}, or the group stops. It fails
-   *     immediately, with {@link Status#OVERLOADED}, if {@link GroupOptions#maxPendingReads}
-   *     barriers are already waiting.
-   */
-  CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency);
-
-  /**
-   * Runs a function that reads from the machines of a group. It runs between two executions, so the
-   * machines need no locks. It delays the next execution, so it must be fast, and it must not wait
-   * for the group.
-   *
-   * <pre>{@code
-   * node.read(0, ReadConsistency.LINEARIZABLE, () -> accounts.balance(name));
-   * }</pre>
-   *
-   * @param group the id of the group
-   * @param consistency how recent the state must be
-   * @param function reads from a machine that was given to this node. Return immutable data or a
-   *     copy, because the machine continues afterwards. Thread: apply loop.
-   * @return the result of the function. The future fails with the exception of the function, or
-   *     with {@link NodeException} as {@link #readBarrier} does.
-   */
-  default <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Callable<T> function) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node cannot read between two executions"));
-  }
-
-  /**
-   * Like {@link #read(int, ReadConsistency, Callable)}, with a timeout in place of {@link
-   * GroupOptions#proposeTimeout}. The future fails up to 100 ms after the timeout. The read counts
-   * towards {@link GroupOptions#maxPendingReads} until the reads that began with it have ended,
-   * too.
-   *
-   * @throws IllegalArgumentException if the timeout is not positive, or longer than one day
-   */
-  default <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Duration timeout, Callable<T> function) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node has no timeouts for single reads"));
-  }
-
-  /**
    * Asks the first {@link QueryMachine} of a group a question. It works on every node for a managed
    * group, and on the nodes that host it for a static one.
    *
@@ -206,7 +140,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    *     that is not a member asks one that is.
    * @return the answer. The future fails with {@link NodeException}: with {@link Status#CONFLICT}
    *     if the machine has thrown an exception or the group has no such machine, and otherwise as
-   *     for {@link #readBarrier}.
+   *     for {@link LocalReplica#readBarrier}.
    */
   default CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
     return CompletableFuture.failedFuture(
@@ -232,59 +166,6 @@ public interface Node extends GroupAccess, AutoCloseable {
   default Feeds feeds() {
     throw new UnsupportedOperationException("This node has no feeds");
   }
-
-  /**
-   * Returns the membership of a group that this node executed last.
-   *
-   * @throws NodeException if the group is not open on this node
-   */
-  Membership membership(int group);
-
-  /**
-   * Returns the voters and followers of a group, as far as this node knows them, and the newest
-   * membership that any node has reported to it.
-   *
-   * @throws NodeException if the group is not open on this node
-   */
-  Cluster cluster(int group);
-
-  /**
-   * Returns the master of a group that the log of this node records. The log may be behind.
-   *
-   * @return empty if the group has no master yet, or does not elect one
-   * @throws NodeException if the group is not open on this node
-   */
-  Optional<Master> master(int group);
-
-  /**
-   * Whether this node is master of a group at this moment, with a live lease. This is never true on
-   * two nodes at the same time, as long as the clock drift stays within {@link
-   * NodeOptions#maxClockDriftPpm}.
-   *
-   * @throws NodeException if the group is not open on this node
-   */
-  boolean isMaster(int group);
-
-  /**
-   * Returns the {@link Master#version} of this node's own mastership, while {@link #isMaster} is
-   * true. No other node ever gets the same token in this group, and each later master gets a higher
-   * one. So a resource that refuses tokens below the highest one it has seen is safe from a former
-   * master. Do not combine {@link #isMaster} and {@link #master} instead: the master can change
-   * between the two calls.
-   *
-   * @return empty if this node is not master
-   * @throws NodeException if the group is not open on this node
-   */
-  default OptionalLong fencingToken(int group) {
-    throw new UnsupportedOperationException("This node has no fencing tokens");
-  }
-
-  /**
-   * Returns the state of a group on this node.
-   *
-   * @throws NodeException if the group is not open on this node
-   */
-  GroupReport report(int group);
 
   /**
    * Returns whether this node can serve all its groups, and if not, the reasons. A group can be
@@ -374,6 +255,90 @@ public interface Node extends GroupAccess, AutoCloseable {
     close();
     return true;
   }
+
+  /* Calls that have moved to replica(int). */
+
+  /**
+   * @deprecated Use {@link LocalReplica#hasRoom}, or {@link GroupHandle#hasRoom} for a managed
+   *     group.
+   */
+  @Deprecated
+  default boolean hasRoom(int group) {
+    throw new UnsupportedOperationException("This node does not know its waiting proposals");
+  }
+
+  /**
+   * @deprecated Use {@link LocalReplica#awaitRoom}, or {@link GroupHandle#awaitRoom} for a managed
+   *     group.
+   */
+  @Deprecated
+  default CompletableFuture<Void> awaitRoom(int group) {
+    throw new UnsupportedOperationException("This node does not know its waiting proposals");
+  }
+
+  /**
+   * @deprecated Use {@link LocalReplica#readBarrier}.
+   */
+  @Deprecated
+  CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency);
+
+  /**
+   * @deprecated Use {@link LocalReplica#read(ReadConsistency, Callable)}.
+   */
+  @Deprecated
+  default <T extends @Nullable Object> CompletableFuture<T> read(
+      int group, ReadConsistency consistency, Callable<T> function) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node cannot read between two executions"));
+  }
+
+  /**
+   * @deprecated Use {@link LocalReplica#read(ReadConsistency, Duration, Callable)}.
+   */
+  @Deprecated
+  default <T extends @Nullable Object> CompletableFuture<T> read(
+      int group, ReadConsistency consistency, Duration timeout, Callable<T> function) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node has no timeouts for single reads"));
+  }
+
+  /**
+   * @deprecated Use {@link LocalReplica#membership}.
+   */
+  @Deprecated
+  Membership membership(int group);
+
+  /**
+   * @deprecated Use {@link LocalReplica#cluster}.
+   */
+  @Deprecated
+  Cluster cluster(int group);
+
+  /**
+   * @deprecated Use {@link LocalReplica#master}.
+   */
+  @Deprecated
+  Optional<Master> master(int group);
+
+  /**
+   * @deprecated Use {@link LocalReplica#isMaster}.
+   */
+  @Deprecated
+  boolean isMaster(int group);
+
+  /**
+   * @deprecated Use {@link LocalReplica#fencingToken}.
+   */
+  @Deprecated
+  default OptionalLong fencingToken(int group) {
+    throw new UnsupportedOperationException("This node has no fencing tokens");
+  }
+
+  /**
+   * @deprecated Use {@link LocalReplica#report}.
+   */
+  @Deprecated
+  GroupReport report(int group);
 
   /* Calls that have moved to control(). */
 

@@ -101,7 +101,7 @@ public interface NodeControl {
    * kept, because votes must not be forgotten.
    *
    * <p>If the node is a member of the group, first remove it from the membership, and wait until
-   * {@link Node#membership} on the node shows that. Otherwise the group loses a voter.
+   * {@link LocalReplica#membership} on the node shows that. Otherwise the group loses a voter.
    *
    * @param group the id of the group
    * @return completed when the removal is on disk and the state machines are no longer called.

@@ -214,8 +214,8 @@ public final class NodeOptions {
 
   /**
    * The drift bound: by how much, in millionths, the clock of any node may run faster than the
-   * clock of any other node. A master shortens its lease by this bound. Only {@link Node#isMaster}
-   * and {@link ReadConsistency#LEASE} depend on it.
+   * clock of any other node. A master shortens its lease by this bound. Only {@link
+   * LocalReplica#isMaster} and {@link ReadConsistency#LEASE} depend on it.
    *
    * <p>Default: 200,000, which is 20 %: a lease of 2 s counts for 1.67 s. This covers two clocks
    * that chrony corrects in opposite directions. Chrony changes the rate of a clock by up to 83,333

@@ -1,6 +1,6 @@
 package io.github.skywalker.api;
 
-/** How recent the state of the machines must be when {@link Node#readBarrier} completes. */
+/** How recent the state of the machines must be when {@link LocalReplica#readBarrier} completes. */
 public enum ReadConsistency {
   /**
    * The read sees every value that was acknowledged on any node before the call. This does not

@@ -3,6 +3,7 @@ package io.github.skywalker.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** A program implements only the calls of an older release, for example in a test double. */
+@SuppressWarnings("deprecation") // Released programs make these calls.
 final class DefaultMethodsTest {
   private final List<String> calls = new ArrayList<>();
 
@@ -83,6 +86,30 @@ final class DefaultMethodsTest {
             () -> control.hears(1),
             () -> control.versions(0))
         .forEach(call -> assertThrows(UnsupportedOperationException.class, call));
+  }
+
+  @Test
+  void theReplicaOfAnOlderNodeMakesItsCallsWithTheIdOfTheGroup() {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("replica")) {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+          }
+          if (method.getName().equals("groups")) {
+            return new TreeSet<>(Set.of(7));
+          }
+          calls.add(method.getName() + " " + arguments[0]);
+          return method.getReturnType() == boolean.class ? Boolean.TRUE : null;
+        };
+    Class<?>[] types = {Node.class};
+    Node node = (Node) Proxy.newProxyInstance(Node.class.getClassLoader(), types, handler);
+
+    assertEquals(Optional.empty(), node.replica(8));
+    LocalReplica replica = node.replica(7).orElseThrow();
+    assertTrue(replica.isMaster());
+    assertNull(replica.read(ReadConsistency.LOCAL, () -> 1));
+    assertNull(replica.report());
+    assertEquals(List.of("isMaster 7", "read 7", "report 7"), calls);
   }
 
   @Test

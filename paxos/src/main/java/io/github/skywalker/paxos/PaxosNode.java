@@ -87,6 +87,7 @@ import org.slf4j.LoggerFactory;
  * three stages: {@link NodeResources}, {@link NodePeers} and {@link NodeGroups}. {@link
  * NodeShutdown} closes them.
  */
+@SuppressWarnings("deprecation") // LocalReplica calls the methods with the id of a group.
 public final class PaxosNode implements Node {
 
   private static final Logger log = LoggerFactory.getLogger(PaxosNode.class);

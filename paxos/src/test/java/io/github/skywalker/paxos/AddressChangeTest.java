@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -42,7 +43,10 @@ final class AddressChangeTest {
     for (int node : nodes) {
       for (int group = 0; group < cluster.groups; group++) {
         int id = group;
-        await(() -> List.copyOf(cluster.node(node).membership(id).members()).equals(members));
+        await(
+            () ->
+                List.copyOf(LocalReplica.of(cluster.node(node), id).membership().members())
+                    .equals(members));
       }
     }
   }
@@ -114,7 +118,7 @@ final class AddressChangeTest {
               .changeMembership(0, 0, List.of(new MembershipChange.Remove(3)))
               .get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, removed.status(), removed.detail());
-      await(() -> !cluster.node(1).membership(0).contains(3));
+      await(() -> !LocalReplica.of(cluster.node(1), 0).membership().contains(3));
       cluster.stop(3);
       cluster.stop(2);
       try (DialledPort former = new DialledPort(cluster.member(3));

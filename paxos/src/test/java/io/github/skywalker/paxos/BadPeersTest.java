@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -159,7 +160,7 @@ final class BadPeersTest {
     Map<Integer, String> promised = new TreeMap<>();
     Set<Ballot> ballots = new HashSet<>();
     for (int group = 0; group < GROUPS; group++) {
-      promised.put(group, cluster.node(1).report(group).promised());
+      promised.put(group, LocalReplica.of(cluster.node(1), group).report().promised());
       ballots.add(cluster.world(cluster.other(cluster.master(group))).ballotOfVote(group));
     }
     try (Stranger stranger = Stranger.at(cluster.member(1)).as(NOBODY, 1)) {
@@ -178,8 +179,11 @@ final class BadPeersTest {
       awaitRefused(NOBODY, "group 79 is not open on this node");
     }
     for (int group = 0; group < GROUPS; group++) {
-      cluster.node(1).readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, SECONDS);
-      assertEquals(promised.get(group), cluster.node(1).report(group).promised());
+      LocalReplica.of(cluster.node(1), group)
+          .readBarrier(ReadConsistency.LINEARIZABLE)
+          .get(30, SECONDS);
+      assertEquals(
+          promised.get(group), LocalReplica.of(cluster.node(1), group).report().promised());
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -143,7 +144,7 @@ final class BulkMembershipChangeTest {
                   .changeEverywhere(new MembershipChange.Replace(3, cluster.member(4)))));
 
       for (int group = 0; group < GROUPS; group++) {
-        Membership now = cluster.node(1).membership(group);
+        Membership now = LocalReplica.of(cluster.node(1), group).membership();
         assertFalse(now.contains(3), () -> "still a member: " + now);
         assertEquals(group != 3, now.contains(4));
         assertEquals(group == 3 ? 2 : 3, now.members().size());
@@ -160,7 +161,7 @@ final class BulkMembershipChangeTest {
       for (int group = 0; group < GROUPS; group++) {
         long version = again.get(group).membershipVersion().orElseThrow();
         int id = group;
-        await(() -> cluster.node(1).membership(id).version() == version);
+        await(() -> LocalReplica.of(cluster.node(1), id).membership().version() == version);
       }
       cluster.stop(3);
       assertEquals(Status.OK, cluster.node(4).propose(9, new byte[1]).get().status());
@@ -172,7 +173,8 @@ final class BulkMembershipChangeTest {
     return cluster
         .node(1)
         .control()
-        .changeMembership(group, cluster.node(1).membership(group).version(), List.of(change))
+        .changeMembership(
+            group, LocalReplica.of(cluster.node(1), group).membership().version(), List.of(change))
         .get(30, TimeUnit.SECONDS);
   }
 
@@ -194,7 +196,7 @@ final class BulkMembershipChangeTest {
             assertEquals(Status.NOT_CAUGHT_UP, result.status());
             assertTrue(result.detail().contains("has sent no message"), result.detail());
           });
-      assertTrue(cluster.node(1).membership(0).contains(3));
+      assertTrue(LocalReplica.of(cluster.node(1), 0).membership().contains(3));
       CompletableFuture<SortedMap<Integer, ControlResult>> closed =
           cluster
               .node(2)
@@ -212,7 +214,7 @@ final class BulkMembershipChangeTest {
             return late.values().stream().allMatch(result -> result.status() == Status.OK);
           });
       assertEquals(GROUPS, get(closed).size());
-      assertTrue(cluster.node(1).membership(GROUPS - 1).contains(4));
+      assertTrue(LocalReplica.of(cluster.node(1), GROUPS - 1).membership().contains(4));
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -83,8 +84,8 @@ final class CallbackWaitTest {
           List.<Callable<?>>of(
               () -> node.ready().get(),
               () -> node.propose(id, VALUE).get(1, SECONDS),
-              () -> node.readBarrier(id, ReadConsistency.LINEARIZABLE).join(),
-              () -> node.read(id, ReadConsistency.LOCAL, () -> 1).join(),
+              () -> LocalReplica.of(node, id).readBarrier(ReadConsistency.LINEARIZABLE).join(),
+              () -> LocalReplica.of(node, id).read(ReadConsistency.LOCAL, () -> 1).join(),
               () -> node.query(id, new byte[0], ReadConsistency.LOCAL).join(),
               () -> node.feeds().groups().join(),
               () -> node.control().local().checkpoint(id).join(),

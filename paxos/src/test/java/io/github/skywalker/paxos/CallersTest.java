@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeCallback;
@@ -73,7 +74,7 @@ final class CallersTest {
       assertThrows(
           NullPointerException.class,
           () -> node.propose(7, bytes("x"), ProposeOptions.DEFAULT, null));
-      assertEquals(0, node.report(0).pendingProposals());
+      assertEquals(0, LocalReplica.of(node, 0).report().pendingProposals());
       assertEquals(Status.OK, cluster.propose(1, "x").status());
       assertEquals(1, cluster.machine(1).executed.size());
     }
@@ -108,22 +109,24 @@ final class CallersTest {
     try {
       assertEquals(Status.OK, propose(cluster, 1, BLOCKED_GROUP).status());
       cluster.stop(3);
-      long before = cluster.node(2).report(BLOCKED_GROUP).chosenUpTo();
+      long before = LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().chosenUpTo();
       for (int i = 0; i < 10; i++) {
         assertEquals(Status.OK, propose(cluster, 1, BLOCKED_GROUP).status());
       }
-      await(() -> cluster.node(2).report(BLOCKED_GROUP).chosenUpTo() >= before + 10);
+      await(
+          () ->
+              LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().chosenUpTo() >= before + 10);
       assertEquals(Status.OK, propose(cluster, 2, 0).status());
 
-      await(() -> cluster.node(2).report(BLOCKED_GROUP).blocked().isPresent());
-      String says = cluster.node(2).report(BLOCKED_GROUP).blocked().get();
+      await(() -> LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().blocked().isPresent());
+      String says = LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().blocked().get();
       assertTrue(says.startsWith("machine " + StateMachine.FIRST_USER_MACHINE_ID), says);
       await(() -> blocked.equals(Map.of(BLOCKED_GROUP, StateMachine.FIRST_USER_MACHINE_ID)));
-      assertTrue(cluster.node(2).report(0).blocked().isEmpty());
-      assertTrue(cluster.node(1).report(BLOCKED_GROUP).blocked().isEmpty());
+      assertTrue(LocalReplica.of(cluster.node(2), 0).report().blocked().isEmpty());
+      assertTrue(LocalReplica.of(cluster.node(1), BLOCKED_GROUP).report().blocked().isEmpty());
 
       released.countDown();
-      await(() -> cluster.node(2).report(BLOCKED_GROUP).blocked().isEmpty());
+      await(() -> LocalReplica.of(cluster.node(2), BLOCKED_GROUP).report().blocked().isEmpty());
     } finally {
       released.countDown(); // Before the nodes are closed, since closing waits for the machine.
     }
@@ -150,12 +153,12 @@ final class CallersTest {
           });
       CompletableFuture<ProposeResult> second = node.propose(0, bytes("second"));
       await(() -> machine.executed.size() == 2);
-      await(() -> node.report(0).blocked().isPresent());
-      assertTrue(node.report(0).blocked().get().startsWith("a callback"));
-      assertEquals(1, node.report(0).pendingProposals());
+      await(() -> LocalReplica.of(node, 0).report().blocked().isPresent());
+      assertTrue(LocalReplica.of(node, 0).report().blocked().get().startsWith("a callback"));
+      assertEquals(1, LocalReplica.of(node, 0).report().pendingProposals());
       released.countDown();
       assertEquals(Status.OK, second.get(20, TimeUnit.SECONDS).status());
-      await(() -> node.report(0).blocked().isEmpty());
+      await(() -> LocalReplica.of(node, 0).report().blocked().isEmpty());
     } finally {
       released.countDown();
     }
@@ -217,7 +220,7 @@ final class CallersTest {
       for (int id = 1; id <= 3; id++) {
         cluster.catchUp(id);
         assertEquals(cluster.machine(1).executed, cluster.machine(id).executed);
-        assertEquals(0, cluster.node(id).report(0).pendingProposals());
+        assertEquals(0, LocalReplica.of(cluster.node(id), 0).report().pendingProposals());
       }
     }
   }

@@ -11,6 +11,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateMachine;
@@ -68,12 +69,12 @@ final class CheckpointTest {
       long instance = checkpoint(cluster, 1);
       propose(cluster, 1, "behind", 5);
       List<String> executed = List.copyOf(cluster.machine(1).executed);
-      await(() -> cluster.node(1).report(0).logInstances() <= 10);
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().logInstances() <= 10);
       cluster.stop(1);
       cluster.start(1);
       cluster.catchUp(1);
       assertEquals(executed, cluster.machine(1).executed);
-      GroupReport report = cluster.node(1).report(0);
+      GroupReport report = LocalReplica.of(cluster.node(1), 0).report();
       assertEquals(instance, report.checkpointInstance());
       assertEquals(report.chosenUpTo() - instance, report.logInstances());
     }
@@ -88,7 +89,7 @@ final class CheckpointTest {
       for (int i = 0; i < 3; i++) {
         propose(cluster, 1, "x", 10);
         long instance = checkpoint(cluster, 1);
-        await(() -> cluster.node(1).report(0).logInstances() == 0);
+        await(() -> LocalReplica.of(cluster.node(1), 0).report().logInstances() == 0);
         assertTrue(Files.exists(checkpointDirectory(instance)));
       }
     }
@@ -148,9 +149,9 @@ final class CheckpointTest {
       cluster.master();
       propose(cluster, 1, "held", 20);
       TestCluster.Recorder machine = new TestCluster.Recorder();
-      machine.heldUpTo = cluster.node(1).report(0).chosenUpTo();
+      machine.heldUpTo = LocalReplica.of(cluster.node(1), 0).report().chosenUpTo();
       cluster.start(3, machine);
-      assertTrue(cluster.node(3).report(0).chosenUpTo() < machine.heldUpTo);
+      assertTrue(LocalReplica.of(cluster.node(3), 0).report().chosenUpTo() < machine.heldUpTo);
       CompletableFuture<Long> asked = cluster.node(3).control().local().checkpoint(0);
       assertTrue(asked.get(30, TimeUnit.SECONDS) >= machine.heldUpTo);
     }
@@ -162,9 +163,9 @@ final class CheckpointTest {
       cluster.groupOptions = group -> group.checkpointBytes(10_000);
       cluster.startFounders();
       propose(cluster, 1, "x".repeat(100), 20);
-      assertEquals(0, cluster.node(1).report(0).checkpointInstance());
+      assertEquals(0, LocalReplica.of(cluster.node(1), 0).report().checkpointInstance());
       propose(cluster, 1, "y".repeat(2_000), 7);
-      await(() -> cluster.node(1).report(0).checkpointInstance() > 20);
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().checkpointInstance() > 20);
     }
   }
 
@@ -185,7 +186,7 @@ final class CheckpointTest {
       cluster.start(1);
       cluster.catchUp(1);
       assertEquals(executed, cluster.machine(1).executed);
-      assertEquals(older, cluster.node(1).report(0).checkpointInstance());
+      assertEquals(older, LocalReplica.of(cluster.node(1), 0).report().checkpointInstance());
       assertTrue(Files.notExists(checkpointDirectory(newer)));
     }
   }
@@ -267,7 +268,8 @@ final class CheckpointTest {
       cluster.catchUp(4);
       await(
           () ->
-              cluster.node(4).report(0).chosenUpTo() == cluster.node(voter).report(0).chosenUpTo());
+              LocalReplica.of(cluster.node(4), 0).report().chosenUpTo()
+                  == LocalReplica.of(cluster.node(voter), 0).report().chosenUpTo());
       cluster.stop(4);
       List<Integer> others = IntStream.of(1, 2, 3).filter(id -> id != voter).boxed().toList();
       others.forEach(cluster::stop);
@@ -282,7 +284,7 @@ final class CheckpointTest {
       for (int other : others) {
         cluster.catchUp(other);
         checkpoint(cluster, other);
-        await(() -> cluster.node(other).report(0).logInstances() == 0);
+        await(() -> LocalReplica.of(cluster.node(other), 0).report().logInstances() == 0);
       }
 
       Path checkpoints = cluster.dataDirectory(voter).resolve("groups/0");
@@ -292,7 +294,7 @@ final class CheckpointTest {
                   ? new IOException("the power goes")
                   : null;
       cluster.start(voter);
-      await(() -> cluster.node(voter).report(0).haltReason().isPresent());
+      await(() -> LocalReplica.of(cluster.node(voter), 0).report().haltReason().isPresent());
       cluster.stop(voter);
       others.forEach(cluster::stop);
       cluster.world(voter).faults = (operation, file) -> null;
@@ -302,9 +304,9 @@ final class CheckpointTest {
       cluster.start(4, learner);
       await(
           () ->
-              cluster.node(4).report(0).haltReason().isPresent()
-                  || cluster.node(4).report(0).checkpointInstance() > 0);
-      assertEquals(Optional.empty(), cluster.node(4).report(0).haltReason());
+              LocalReplica.of(cluster.node(4), 0).report().haltReason().isPresent()
+                  || LocalReplica.of(cluster.node(4), 0).report().checkpointInstance() > 0);
+      assertEquals(Optional.empty(), LocalReplica.of(cluster.node(4), 0).report().haltReason());
       await(() -> cluster.machine(voter).executed.equals(learner.executed));
     }
   }
@@ -326,8 +328,10 @@ final class CheckpointTest {
       cluster.startFounders();
       propose(cluster, 1, "alone", 100);
       cluster.start(2);
-      await(() -> cluster.node(2).report(0).appliedUpTo() > 60);
-      assertEquals(cluster.node(1).membership(0), cluster.node(2).membership(0));
+      await(() -> LocalReplica.of(cluster.node(2), 0).report().appliedUpTo() > 60);
+      assertEquals(
+          LocalReplica.of(cluster.node(1), 0).membership(),
+          LocalReplica.of(cluster.node(2), 0).membership());
       assertEquals("alone 0", cluster.machine(2).executed.get(0));
     }
   }
@@ -339,7 +343,7 @@ final class CheckpointTest {
       cluster.startFounders();
       propose(cluster, 1, "value", 10);
       checkpoint(cluster, 1);
-      await(() -> cluster.node(1).report(0).logInstances() == 0);
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().logInstances() == 0);
       cluster.world(1).faults =
           (operation, file) ->
               file.toString().endsWith(".segment") ? new IOException("told to fail") : null;
@@ -360,10 +364,10 @@ final class CheckpointTest {
       propose(cluster, 1, "value", 10);
       assertTrue(cluster.node(1).control().local().pauseLogCleaner(0).join().isOk());
       checkpoint(cluster, 1);
-      GroupReport paused = cluster.node(1).report(0);
+      GroupReport paused = LocalReplica.of(cluster.node(1), 0).report();
       assertEquals(paused.chosenUpTo(), paused.logInstances());
       assertTrue(cluster.node(1).control().local().resumeLogCleaner(0).join().isOk());
-      await(() -> cluster.node(1).report(0).logInstances() == 0);
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().logInstances() == 0);
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -69,14 +70,15 @@ final class CutLogTest {
     for (int start = 0; start < 2; start++) { // Both starts find the damage.
       HookedWorld world = cluster.freshWorld(DAMAGED);
       cluster.start(DAMAGED);
-      await(() -> cluster.node(DAMAGED).report(0).haltReason().isPresent());
-      String reason = cluster.node(DAMAGED).report(0).haltReason().orElseThrow();
+      await(() -> LocalReplica.of(cluster.node(DAMAGED), 0).report().haltReason().isPresent());
+      String reason = LocalReplica.of(cluster.node(DAMAGED), 0).report().haltReason().orElseThrow();
       assertTrue(reason.contains("cannot be read"), reason);
       assertTrue(reason.contains("Replace the node"), reason);
       assertEquals(Status.OK, cluster.propose(cluster.master(), "start " + start).status());
       cluster.catchUp(DAMAGED);
       assertEquals(cluster.machine(cluster.master()).executed, cluster.machine(DAMAGED).executed);
-      assertEquals(GroupReport.Phase.LEARNING, cluster.node(DAMAGED).report(0).phase());
+      assertEquals(
+          GroupReport.Phase.LEARNING, LocalReplica.of(cluster.node(DAMAGED), 0).report().phase());
       assertFalse(world.hasVoted(0), "a vote after votes were lost");
       assertEquals(
           Status.UNAVAILABLE, cluster.node(DAMAGED).propose(0, bytes("refused")).get().status());

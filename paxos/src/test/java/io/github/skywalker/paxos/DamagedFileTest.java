@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -129,7 +130,7 @@ final class DamagedFileTest {
   /** Returns the damaged file of a new checkpoint. */
   private Path damage(int place) throws IOException {
     assertEquals(Status.OK, propose(place, "before"));
-    cluster.node(place).readBarrier(group, ReadConsistency.LINEARIZABLE).join();
+    LocalReplica.of(cluster.node(place), group).readBarrier(ReadConsistency.LINEARIZABLE).join();
     Path file = fileOfCheckpoint(place, checkpoint(place));
     return Files.writeString(file, "evil", StandardOpenOption.WRITE);
   }
@@ -156,7 +157,7 @@ final class DamagedFileTest {
       Node node = cluster.node(place);
       byte[] values = node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join();
       assertEquals("before,after", ManagedCluster.text(values));
-      node.readBarrier(group, ReadConsistency.LINEARIZABLE).join();
+      LocalReplica.of(node, group).readBarrier(ReadConsistency.LINEARIZABLE).join();
       assertEquals("good", Files.readString(fileOfCheckpoint(place, checkpoint(place))));
       assertFalse(
           Files.exists(cluster.dataDirectory(place).resolve("groups/" + group + "/damaged")));

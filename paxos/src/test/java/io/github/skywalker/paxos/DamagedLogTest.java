@@ -11,6 +11,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
@@ -90,7 +91,7 @@ final class DamagedLogTest {
     idle = cluster.catalog(0).createGroup("idle", ManagedCluster.TYPE, 3).join();
     cluster.catalog(0).createGroup("busy", "sink", 3).join();
     cluster.awaitSettled(0, layout -> layout.group("busy").isPresent());
-    victim = cluster.node(0).isMaster(idle) ? 1 : 0;
+    victim = LocalReplica.of(cluster.node(0), idle).isMaster() ? 1 : 0;
     client = VirtualClient.connect(cluster.address(0), cluster.address(1), cluster.address(2));
     write("first");
     write(MARKER);
@@ -157,7 +158,8 @@ final class DamagedLogTest {
     startVictim();
 
     assertWarns("Replace the node");
-    assertEquals(GroupReport.Phase.LEARNING, cluster.node(victim).report(idle).phase());
+    assertEquals(
+        GroupReport.Phase.LEARNING, LocalReplica.of(cluster.node(victim), idle).report().phase());
   }
 
   private void assertWarns(String remedy) {
@@ -230,6 +232,7 @@ final class DamagedLogTest {
         .until(
             () ->
                 node.groups().contains(idle)
-                    && (node.health().isReady() || node.report(idle).haltReason().isPresent()));
+                    && (node.health().isReady()
+                        || LocalReplica.of(node, idle).report().haltReason().isPresent()));
   }
 }

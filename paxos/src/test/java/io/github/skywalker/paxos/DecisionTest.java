@@ -9,6 +9,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
@@ -211,9 +212,9 @@ final class DecisionTest {
       Wait.seconds(30)
           .until(
               () ->
-                  lab.cluster.node(0).isMaster(lab.group)
-                      || lab.cluster.node(1).isMaster(lab.group));
-      int named = lab.cluster.node(0).isMaster(lab.group) ? 0 : 1;
+                  LocalReplica.of(lab.cluster.node(0), lab.group).isMaster()
+                      || LocalReplica.of(lab.cluster.node(1), lab.group).isMaster());
+      int named = LocalReplica.of(lab.cluster.node(0), lab.group).isMaster() ? 0 : 1;
       int slow = 1 - named;
       worlds.get(slow).drops =
           message ->

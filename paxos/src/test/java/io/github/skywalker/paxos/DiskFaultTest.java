@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -94,8 +95,9 @@ final class DiskFaultTest {
   private void assertHalted(int node, String what) {
     for (int group = 0; group < GROUPS; group++) {
       int each = group;
-      await(() -> cluster.node(node).report(each).haltReason().isPresent());
-      String reason = cluster.node(node).report(group).haltReason().orElseThrow();
+      await(() -> LocalReplica.of(cluster.node(node), each).report().haltReason().isPresent());
+      String reason =
+          LocalReplica.of(cluster.node(node), group).report().haltReason().orElseThrow();
       assertTrue(reason.contains(what), reason);
       assertTrue(reason.contains("restart the node") || reason.contains("a new one"), reason);
       await(() -> halted.getOrDefault(each, List.of()).contains(reason));
@@ -142,7 +144,7 @@ final class DiskFaultTest {
     int other = cluster.other(master);
     assertEquals(Status.OK, cluster.propose(other, "after").status());
     acknowledged.add("after");
-    assertFalse(cluster.node(master).isMaster(0));
+    assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
 
     cluster.world(master).faults = (each, file) -> null;
     cluster.stop(master);
@@ -167,7 +169,7 @@ final class DiskFaultTest {
       assertEquals(Status.OK, cluster.propose(master, "value " + i).status());
     }
     assertHalted(follower, "the log failed: Input/output error at ");
-    assertTrue(cluster.node(master).isMaster(0));
+    assertTrue(LocalReplica.of(cluster.node(master), 0).isMaster());
     assertEquals(1, halted.get(0).size());
   }
 
@@ -198,7 +200,9 @@ final class DiskFaultTest {
     cluster.start(3);
     cluster.catchUp(3);
     cluster.master(1);
-    cluster.node(3).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(3), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     await(() -> unsynced.get() == 0);
     failLog(3, Operation.FORCE);
     for (int i = 0; i < 100; i++) {
@@ -249,16 +253,18 @@ final class DiskFaultTest {
               .get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, result.status());
     }
-    cluster.node(damaged).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(damaged), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     cluster.stop(damaged);
     Path file = flip(cluster.dataDirectory(damaged).resolve("log"), bytes(marker));
     halted.clear();
     byte[] before = Files.readAllBytes(file);
     HookedWorld world = cluster.freshWorld(damaged);
     cluster.start(damaged);
-    assertTrue(cluster.node(damaged).report(0).haltReason().isEmpty());
-    await(() -> cluster.node(damaged).report(1).haltReason().isPresent());
-    String reason = cluster.node(damaged).report(1).haltReason().orElseThrow();
+    assertTrue(LocalReplica.of(cluster.node(damaged), 0).report().haltReason().isEmpty());
+    await(() -> LocalReplica.of(cluster.node(damaged), 1).report().haltReason().isPresent());
+    String reason = LocalReplica.of(cluster.node(damaged), 1).report().haltReason().orElseThrow();
     assertTrue(reason.contains(file.toString()), reason);
     assertTrue(reason.contains("cannot be read"), reason);
     await(() -> halted.getOrDefault(1, List.of()).equals(List.of(reason)));
@@ -318,11 +324,16 @@ final class DiskFaultTest {
     assertEquals(
         Status.OK,
         cluster.node(other).propose(1, bytes("one more")).get(30, TimeUnit.SECONDS).status());
-    cluster.node(damaged).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
-    cluster.node(other).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(damaged), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(other), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     assertEquals(cluster.machine(other, 1).executed, cluster.machine(damaged, 1).executed);
-    assertEquals(GroupReport.Phase.LEARNING, cluster.node(damaged).report(1).phase());
-    assertFalse(cluster.node(damaged).isMaster(1));
+    assertEquals(
+        GroupReport.Phase.LEARNING, LocalReplica.of(cluster.node(damaged), 1).report().phase());
+    assertFalse(LocalReplica.of(cluster.node(damaged), 1).isMaster());
   }
 
   /** The later records show that all values except the last few are chosen. */
@@ -342,15 +353,19 @@ final class DiskFaultTest {
           Status.OK,
           cluster.node(master).propose(1, bytes("value " + i)).get(30, TimeUnit.SECONDS).status());
     }
-    cluster.node(damaged).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(damaged), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     cluster.stop(damaged);
     flip(cluster.dataDirectory(damaged).resolve("log"), bytes(marker));
     for (int start = 0; start < 2; start++) { // Both starts find the damage.
       halted.clear();
       HookedWorld world = cluster.freshWorld(damaged);
       cluster.start(damaged);
-      await(() -> cluster.node(damaged).report(1).phase() == GroupReport.Phase.IDLE);
-      assertTrue(cluster.node(damaged).report(1).haltReason().isEmpty());
+      await(
+          () ->
+              LocalReplica.of(cluster.node(damaged), 1).report().phase() == GroupReport.Phase.IDLE);
+      assertTrue(LocalReplica.of(cluster.node(damaged), 1).report().haltReason().isEmpty());
       cluster.stop(third);
       for (int i = 0; i < 3; i++) {
         byte[] value = bytes("with the vote of the mended " + start + i);
@@ -358,7 +373,9 @@ final class DiskFaultTest {
             Status.OK, cluster.node(master).propose(1, value).get(60, TimeUnit.SECONDS).status());
       }
       assertTrue(world.hasVoted(1), "a vote of the mended group");
-      cluster.node(damaged).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+      LocalReplica.of(cluster.node(damaged), 1)
+          .readBarrier(ReadConsistency.LINEARIZABLE)
+          .get(30, TimeUnit.SECONDS);
       assertEquals(cluster.machine(master, 1).executed, cluster.machine(damaged, 1).executed);
       assertTrue(cluster.machine(damaged, 1).executed.contains(marker));
       assertEquals(Map.of(), halted);
@@ -376,7 +393,9 @@ final class DiskFaultTest {
     ProposeResult result =
         cluster.node(cluster.master(1)).propose(1, bytes(marker)).get(30, TimeUnit.SECONDS);
     assertEquals(Status.OK, result.status());
-    cluster.node(damaged).readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(cluster.node(damaged), 1)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     cluster.stop(damaged);
     flip(cluster.dataDirectory(damaged).resolve("log"), bytes(marker));
     cluster.groups = 1;

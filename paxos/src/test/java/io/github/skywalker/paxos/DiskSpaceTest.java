@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
@@ -339,7 +340,7 @@ final class DiskSpaceTest {
     }
     // The report also names a pause, which can outlast the load. A halt would never end.
     for (int node : List.of(1, 2, 3)) {
-      await(() -> cluster.node(node).report(0).haltReason().isEmpty());
+      await(() -> LocalReplica.of(cluster.node(node), 0).report().haltReason().isEmpty());
     }
   }
 
@@ -385,17 +386,20 @@ final class DiskSpaceTest {
       await(() -> proposeAt(master).status() == Status.UNAVAILABLE);
       ProposeResult refused = proposeAt(master);
       assertTrue(refused.detail().contains("disk"), refused.detail());
-      assertEquals(GroupReport.Phase.LEARNING, cluster.node(master).report(0).phase());
+      assertEquals(
+          GroupReport.Phase.LEARNING, LocalReplica.of(cluster.node(master), 0).report().phase());
       int other = cluster.other(master);
       await(() -> proposeAt(other).status() == Status.OK);
-      assertFalse(cluster.node(master).isMaster(0));
+      assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
       await(() -> cluster.node(master).health().toString().contains("refuses proposals"));
       String name = cluster.member(master).toString();
       assertEquals(1, log.count("ERROR", name, "all groups pause", "Free some space"));
 
       cluster.world(master).full = false;
       await(() -> proposeAt(master).status() == Status.OK);
-      await(() -> cluster.node(master).report(0).phase() == GroupReport.Phase.IDLE);
+      await(
+          () ->
+              LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
       await(() -> cluster.node(master).health().isReady());
       assertEquals(1, log.count("WARN", name, "has space again"));
       assertEquals(1, log.count("ERROR", "all groups pause"));

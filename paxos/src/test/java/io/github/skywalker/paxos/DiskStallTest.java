@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.controllers.disk.LogWatch;
@@ -47,19 +48,21 @@ final class DiskStallTest {
         await(() -> log.count("ERROR", name, "has not completed a write of the log") == 1);
         // The check that notices the delay may be up to a second late.
         assertEquals(1, log.count("ERROR", name, "for 3 s") + log.count("ERROR", name, "for 4 s"));
-        await(() -> !cluster.node(master).isMaster(0));
+        await(() -> !LocalReplica.of(cluster.node(master), 0).isMaster());
         int other = cluster.other(master);
         assertEquals(Status.OK, cluster.propose(other, "at another node").status());
         assertEquals(Status.UNAVAILABLE, cluster.propose(master, "refused").status());
         assertEquals(Status.OK, first.get(30, TimeUnit.SECONDS).status());
         cluster.catchUp(master); // It still learns and serves reads.
         assertTrue(cluster.machine(master).executed.contains("at another node"));
-        assertFalse(cluster.node(master).isMaster(0));
+        assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
       } finally {
         disk.countDown();
       }
       await(() -> log.count("WARN", name, "the disk answers again, after ") == 1);
-      await(() -> cluster.node(master).report(0).phase() == GroupReport.Phase.IDLE);
+      await(
+          () ->
+              LocalReplica.of(cluster.node(master), 0).report().phase() == GroupReport.Phase.IDLE);
       assertEquals(Status.OK, cluster.propose(master, "at the first node again").status());
       assertEquals(1, log.count("ERROR", name));
     }

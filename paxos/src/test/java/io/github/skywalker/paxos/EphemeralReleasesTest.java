@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -73,7 +74,10 @@ final class EphemeralReleasesTest {
     Wait.seconds(10)
         .until(
             () ->
-                lab.cluster.node(places[0]).membership(lab.group).members().stream()
+                LocalReplica.of(lab.cluster.node(places[0]), lab.group)
+                    .membership()
+                    .members()
+                    .stream()
                     .map(Member::nodeId)
                     .collect(Collectors.toSet()),
             expected::equals);

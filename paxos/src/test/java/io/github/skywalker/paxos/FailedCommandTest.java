@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -55,11 +56,18 @@ class FailedCommandTest {
       assertTrue(bad.detail().contains("told to fail"), bad.detail());
 
       skip(cluster);
-      String advice = cluster.node(1).report(0).haltReason().orElseThrow();
+      String advice = LocalReplica.of(cluster.node(1), 0).report().haltReason().orElseThrow();
       assertTrue(advice.contains("restart the node"), advice);
       for (int id = 1; id <= 3; id++) {
         Node node = cluster.node(id);
-        Wait.seconds(30).until(() -> node.report(0).haltReason().orElse("").contains("is skipped"));
+        Wait.seconds(30)
+            .until(
+                () ->
+                    LocalReplica.of(node, 0)
+                        .report()
+                        .haltReason()
+                        .orElse("")
+                        .contains("is skipped"));
       }
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateDigest;
@@ -233,7 +234,7 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   GroupReport report(int place) {
-    return cluster.node(place).report(group);
+    return LocalReplica.of(cluster.node(place), group).report();
   }
 
   void await(int place, GroupReport.State state) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -88,7 +89,8 @@ final class FileLimitProcess {
     for (int i = 0; i < count; i++) {
       Status status = node.propose(0, new byte[VALUE_BYTES]).get().status();
       if (status != Status.OK) {
-        throw new IllegalStateException(status + ": " + node.report(0).haltReason());
+        throw new IllegalStateException(
+            status + ": " + LocalReplica.of(node, 0).report().haltReason());
       }
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.storage.disk.SmallMount;
@@ -80,7 +81,7 @@ final class FileSystemFaultTest {
         cluster.catchUp(small);
         Path filler = mount.fill(reserve + (12 << 20));
         byte[] large = new byte[100_000];
-        while (cluster.node(small).report(0).haltReason().isEmpty()) {
+        while (LocalReplica.of(cluster.node(small), 0).report().haltReason().isEmpty()) {
           ProposeResult result = cluster.node(master).propose(0, large).get(30, TimeUnit.SECONDS);
           assertEquals(Status.OK, result.status());
         }
@@ -91,7 +92,7 @@ final class FileSystemFaultTest {
         assertEquals(Status.OK, cluster.propose(master, "the others go on").status());
 
         Files.delete(filler);
-        await(() -> cluster.node(small).report(0).haltReason().isEmpty());
+        await(() -> LocalReplica.of(cluster.node(small), 0).report().haltReason().isEmpty());
         // A read barrier has less time. The node may hear of its last instances only after the
         // learn period, which is ten seconds.
         List<String> all = cluster.machine(master).executed;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
@@ -91,7 +92,7 @@ final class FirstReportTest {
     lab = new FaultyCounters(directory);
     int follower =
         IntStream.range(0, 3)
-            .filter(place -> !lab.cluster.node(place).isMaster(Catalog.GROUP))
+            .filter(place -> !LocalReplica.of(lab.cluster.node(place), Catalog.GROUP).isMaster())
             .findFirst()
             .orElseThrow();
     lab.cluster.stop(follower);

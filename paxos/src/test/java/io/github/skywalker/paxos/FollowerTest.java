@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -56,7 +57,7 @@ final class FollowerTest {
 
   private static void change(TestCluster cluster, int node, MembershipChange change)
       throws Exception {
-    long version = cluster.node(node).membership(0).version();
+    long version = LocalReplica.of(cluster.node(node), 0).membership().version();
     ControlResult changed =
         cluster
             .node(node)
@@ -80,9 +81,9 @@ final class FollowerTest {
       propose(cluster, 1, "value", 50);
       cluster.catchUp(4);
       assertEquals(50, cluster.machine(4).executed.size());
-      await(() -> ids(cluster.node(1).cluster(0).followers()).equals(Set.of(4)));
-      assertEquals(Set.of(4), ids(cluster.node(4).cluster(0).followers()));
-      assertEquals(Set.of(1, 2, 3), ids(cluster.node(4).cluster(0).members()));
+      await(() -> ids(LocalReplica.of(cluster.node(1), 0).cluster().followers()).equals(Set.of(4)));
+      assertEquals(Set.of(4), ids(LocalReplica.of(cluster.node(4), 0).cluster().followers()));
+      assertEquals(Set.of(1, 2, 3), ids(LocalReplica.of(cluster.node(4), 0).cluster().members()));
       assertEquals(Status.INVALID_NODE, cluster.propose(4, "from the follower").status());
 
       int master = cluster.master();
@@ -172,13 +173,14 @@ final class FollowerTest {
       cluster.catchUp(2);
       if (byCheckpoint) {
         cluster.node(2).control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
-        await(() -> cluster.node(2).report(0).logInstances() == 0);
+        await(() -> LocalReplica.of(cluster.node(2), 0).report().logInstances() == 0);
       }
       cluster.stop(1);
       cluster.start(3);
       await(() -> cluster.machine(3).executed.size() == 100);
       assertEquals(cluster.machine(2).executed, cluster.machine(3).executed);
-      assertEquals(byCheckpoint, cluster.node(3).report(0).checkpointInstance() > 0);
+      assertEquals(
+          byCheckpoint, LocalReplica.of(cluster.node(3), 0).report().checkpointInstance() > 0);
     }
   }
 
@@ -190,11 +192,11 @@ final class FollowerTest {
       propose(cluster, 1, "value", 5);
       cluster.catchUp(4);
       change(cluster, 1, new MembershipChange.Replace(3, cluster.member(4)));
-      await(() -> cluster.node(4).membership(0).contains(4));
+      await(() -> LocalReplica.of(cluster.node(4), 0).membership().contains(4));
       propose(cluster, 4, "as a member", 5);
       cluster.catchUp(3);
       assertEquals(10, cluster.machine(3).executed.size());
-      await(() -> ids(cluster.node(4).cluster(0).followers()).equals(Set.of(3)));
+      await(() -> ids(LocalReplica.of(cluster.node(4), 0).cluster().followers()).equals(Set.of(3)));
     }
   }
 
@@ -222,17 +224,17 @@ final class FollowerTest {
       cluster.catchUp(8);
       cluster.machine(8).failsAt = "late 10";
       assertEquals(Status.OK, cluster.propose(4, "late 10").status());
-      await(() -> cluster.node(8).report(0).haltReason().isPresent());
+      await(() -> LocalReplica.of(cluster.node(8), 0).report().haltReason().isPresent());
       List<Integer> founders = List.of(1, 2, 3);
       founders.forEach(cluster::stop);
-      long version = cluster.node(4).membership(0).version();
+      long version = LocalReplica.of(cluster.node(4), 0).membership().version();
 
       cluster.start(7);
       await(() -> cluster.machine(7).executed.size() == 21);
-      Membership learned = cluster.node(7).membership(0);
+      Membership learned = LocalReplica.of(cluster.node(7), 0).membership();
       assertEquals(version, learned.version());
       assertEquals(Set.of(4, 5, 6), ids(learned.members()));
-      assertEquals(learned, cluster.node(7).cluster(0).newestMembership());
+      assertEquals(learned, LocalReplica.of(cluster.node(7), 0).cluster().newestMembership());
       cluster.catchUp(7);
     }
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -289,7 +290,7 @@ final class FormatUpgradeTest {
   void anUpgradeIsNotFinalizedWithoutAllMembers() throws Exception {
     try (TestCluster cluster = oldCluster(3)) {
       cluster.stop(2);
-      await(() -> cluster.node(1).cluster(0).followers().isEmpty());
+      await(() -> LocalReplica.of(cluster.node(1), 0).cluster().followers().isEmpty());
 
       ExecutionException failed =
           assertThrows(ExecutionException.class, () -> finalizeAt(cluster, 1));
@@ -334,7 +335,7 @@ final class FormatUpgradeTest {
       assertFalse(cluster.node(4).formats().isFinalized());
       cluster.stop(4);
       for (int id : List.of(1, 2, 3)) {
-        await(() -> cluster.node(id).cluster(0).followers().isEmpty());
+        await(() -> LocalReplica.of(cluster.node(id), 0).cluster().followers().isEmpty());
       }
       assertEquals(NEW, finalizeAt(cluster, 1));
 
@@ -342,7 +343,7 @@ final class FormatUpgradeTest {
 
       await(() -> allUse(cluster, NEW, 1, 2, 3, 4));
       cluster.catchUp(4);
-      long version = cluster.node(1).membership(0).version();
+      long version = LocalReplica.of(cluster.node(1), 0).membership().version();
       assertEquals(
           Status.OK,
           cluster

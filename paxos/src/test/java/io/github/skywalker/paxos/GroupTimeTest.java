@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
@@ -209,7 +210,7 @@ final class GroupTimeTest {
     cluster.world(master).wallAheadMillis = Duration.ofDays(1).toMillis();
     Instant after = hold(master, "later", 3_600_000);
     assertTrue(Duration.between(before, after).toSeconds() < 30, before + " " + after);
-    await(() -> !cluster.node(master).isMaster(0)); // It hands over.
+    await(() -> !LocalReplica.of(cluster.node(master), 0).isMaster()); // It hands over.
     hold(master, "still", 3_600_000);
     awaitSameHistory(4);
 

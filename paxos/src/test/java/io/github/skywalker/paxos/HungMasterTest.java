@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -38,10 +39,12 @@ final class HungMasterTest {
       Wait.seconds(30).until(() -> other.health().isReady() && other.formats().isFinalized());
       int group = cluster.catalog(1).createGroup("g", CorrespondentMachine.TYPE, 3).join();
       cluster.catalog(1).createGroup("target", CorrespondentMachine.TYPE, 3).join();
-      Wait.seconds(30).until(() -> hung.groups().contains(group) && hung.isMaster(group));
+      Wait.seconds(30)
+          .until(() -> hung.groups().contains(group) && LocalReplica.of(hung, group).isMaster());
 
       GatedMachine gate = new GatedMachine("query");
-      var read = hung.read(group, ReadConsistency.LOCAL, () -> gate.query(new byte[0]));
+      var read =
+          LocalReplica.of(hung, group).read(ReadConsistency.LOCAL, () -> gate.query(new byte[0]));
       try {
         gate.awaitBlocked();
         Wait.seconds(30).until(() -> hung.health().warnings().toString().contains(WARNING));
@@ -54,12 +57,12 @@ final class HungMasterTest {
           assertEquals(Status.NOT_CAUGHT_UP, back.status(), back.detail());
           assertEquals(Status.OK, master.control().local().retireMaster(group).join().status());
         }
-        assertFalse(hung.isMaster(group));
+        assertFalse(LocalReplica.of(hung, group).isMaster());
       } finally {
         gate.release();
       }
 
-      Wait.seconds(30).until(() -> read.isDone() && hung.isMaster(group));
+      Wait.seconds(30).until(() -> read.isDone() && LocalReplica.of(hung, group).isMaster());
       assertFalse(hung.health().warnings().toString().contains(WARNING));
       assertEquals(0, hung.statistics().groups().hung());
     }
@@ -82,7 +85,8 @@ final class HungMasterTest {
       cluster.awaitLayout(1, layout -> layout.nodes().size() == 3);
       other.ready().join();
       int group = cluster.catalog(1).createGroup("g", "t", 3).join();
-      Wait.seconds(30).until(() -> hung.groups().contains(group) && hung.isMaster(group));
+      Wait.seconds(30)
+          .until(() -> hung.groups().contains(group) && LocalReplica.of(hung, group).isMaster());
       try {
         assertEquals(Status.OK, other.propose(group, new byte[1]).join().status());
         var unusedAnswer = hung.query(group, new byte[0], ReadConsistency.LOCAL);
@@ -90,7 +94,11 @@ final class HungMasterTest {
         gate.awaitBlocked();
         assertEquals(Status.OK, other.propose(group, new byte[1]).join().status());
 
-        Wait.seconds(30).until(() -> other.isMaster(group) || cluster.node(2).isMaster(group));
+        Wait.seconds(30)
+            .until(
+                () ->
+                    LocalReplica.of(other, group).isMaster()
+                        || LocalReplica.of(cluster.node(2), group).isMaster());
         assertTrue(hung.health().warnings().toString().contains(WARNING));
       } finally {
         gate.release();
@@ -102,7 +110,7 @@ final class HungMasterTest {
     List<Node> all = IntStream.range(0, 3).mapToObj(cluster::node).toList();
     return Wait.seconds(30)
         .until(
-            () -> all.stream().filter(node -> node.isMaster(group)).toList(),
+            () -> all.stream().filter(node -> LocalReplica.of(node, group).isMaster()).toList(),
             masters -> masters.size() == 1)
         .get(0);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.group.Probe;
@@ -111,9 +112,9 @@ final class InstanceCostTest {
     VirtualBed.pass(Duration.ofSeconds(1));
 
     for (int id : cluster.node(0).groups().tailSet(Catalog.GROUP + 1)) {
-      long chosen = cluster.node(0).report(id).chosenUpTo();
+      long chosen = LocalReplica.of(cluster.node(0), id).report().chosenUpTo();
       for (int place = 0; place < 3; place++) {
-        var report = cluster.node(place).report(id);
+        var report = LocalReplica.of(cluster.node(place), id).report();
         assertEquals(chosen, report.chosenUpTo());
         assertEquals(List.of(chosen, chosen), List.copyOf(report.peers().values()));
       }

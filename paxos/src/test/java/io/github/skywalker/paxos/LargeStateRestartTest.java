@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
@@ -96,7 +97,7 @@ final class LargeStateRestartTest {
   }
 
   private GroupReport report() {
-    return cluster.node(1).report(0);
+    return LocalReplica.of(cluster.node(1), 0).report();
   }
 
   private long cleanedUpTo() {

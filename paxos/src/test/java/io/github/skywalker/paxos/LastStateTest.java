@@ -12,6 +12,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.QueryMachine;
@@ -139,7 +140,8 @@ final class LastStateTest {
   }
 
   private void awaitState(int place, State state) {
-    Wait.seconds(60).until(() -> cluster.node(place).report(group).state(), state::equals);
+    Wait.seconds(60)
+        .until(() -> LocalReplica.of(cluster.node(place), group).report().state(), state::equals);
   }
 
   private List<Integer> running() {
@@ -196,7 +198,7 @@ final class LastStateTest {
     cluster.catalog(0).setReplicas("g", 2).join();
     awaitWarning("stays, because");
     assertTrue(checkStop(0).obstacles().stream().anyMatch(each -> each.groups().contains(group)));
-    assertEquals(3, cluster.node(0).membership(group).members().size());
+    assertEquals(3, LocalReplica.of(cluster.node(0), group).membership().members().size());
 
     damaged = Set.of();
     start(2);
@@ -209,7 +211,8 @@ final class LastStateTest {
     found();
     cluster.stop(2);
     cluster.catalog(0).setReplicas("g", 2).join();
-    Wait.seconds(30).until(() -> cluster.node(0).membership(group).members().size() == 2);
+    Wait.seconds(30)
+        .until(() -> LocalReplica.of(cluster.node(0), group).membership().members().size() == 2);
     damaged = Set.of(0, 1);
     write();
 
@@ -245,7 +248,12 @@ final class LastStateTest {
 
     cluster.catalog(0).drain(cluster.id(2)).join();
     awaitWarning("stays, because a replica that waits");
-    Wait.seconds(30).until(() -> cluster.node(0).membership(Catalog.GROUP).contains(cluster.id(3)));
+    Wait.seconds(30)
+        .until(
+            () ->
+                LocalReplica.of(cluster.node(0), Catalog.GROUP)
+                    .membership()
+                    .contains(cluster.id(3)));
     Exception refused =
         assertThrows(
             CompletionException.class,
@@ -266,7 +274,8 @@ final class LastStateTest {
     awaitState(2, State.WAITING);
     cluster.stop(2);
     cluster.catalog(0).setReplicas("g", 2).join();
-    Wait.seconds(30).until(() -> cluster.node(0).membership(group).members().size() == 2);
+    Wait.seconds(30)
+        .until(() -> LocalReplica.of(cluster.node(0), group).membership().members().size() == 2);
 
     start(2);
     awaitWarning("only right state");
@@ -317,7 +326,11 @@ final class LastStateTest {
 
       ControlResult forced = intact.control().changeMembership(0, 0, removal, true).join();
       assertEquals(Status.OK, forced.status());
-      Wait.seconds(30).until(() -> intact.report(0).chosenUpTo() > intact.membership(0).version());
+      Wait.seconds(30)
+          .until(
+              () ->
+                  LocalReplica.of(intact, 0).report().chosenUpTo()
+                      > LocalReplica.of(intact, 0).membership().version());
       Exception kept =
           assertThrows(
               CompletionException.class, () -> intact.control().local().removeGroup(0).join());

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The library of this class's loader. It may use only members that the last release has too. */
+@SuppressWarnings("deprecation") // It also runs with earlier releases.
 public final class LibraryAdapter implements AnyLibrary {
 
   @Override

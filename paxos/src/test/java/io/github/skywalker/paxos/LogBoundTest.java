@@ -11,6 +11,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
@@ -337,7 +338,10 @@ final class LogBoundTest {
 
   private List<GroupReport> reports() {
     return IntStream.range(0, GROUPS)
-        .mapToObj(i -> cluster.node(0).report(cluster.catalog(0).findGroup("g" + i).join()))
+        .mapToObj(
+            i ->
+                LocalReplica.of(cluster.node(0), cluster.catalog(0).findGroup("g" + i).join())
+                    .report())
         .toList();
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class LongCatchUpTest {
   }
 
   private GroupReport report(int place) {
-    return cluster.nodes.node(place).report(cluster.id());
+    return LocalReplica.of(cluster.nodes.node(place), cluster.id()).report();
   }
 
   private long deletedUpTo(int place) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -90,7 +91,7 @@ final class LongMovesTest {
   }
 
   private boolean hasDeletedLog(int place) {
-    GroupReport report = cluster.nodes.node(place).report(cluster.id());
+    GroupReport report = LocalReplica.of(cluster.nodes.node(place), cluster.id()).report();
     return report.logInstances() < report.chosenUpTo() - 10;
   }
 

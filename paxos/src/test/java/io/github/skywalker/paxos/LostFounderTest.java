@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -51,14 +52,14 @@ final class LostFounderTest {
 
       cluster.nodeOptions = node -> node;
       Node founder = cluster.start(1);
-      await(() -> founder.report(0).phase() == Phase.HALTED);
+      await(() -> LocalReplica.of(founder, 0).report().phase() == Phase.HALTED);
       assertEquals(1, log.count("ERROR", "knows node 1 with another data directory"));
       assertEquals(Status.UNAVAILABLE, cluster.propose(1, "new").status());
       assertEquals(Status.OK, cluster.propose(2, "the others continue").status());
 
       List.of(1, 2, 3).forEach(cluster::stop);
       Node alone = cluster.start(1);
-      await(() -> alone.report(0).phase() == Phase.HALTED);
+      await(() -> LocalReplica.of(alone, 0).report().phase() == Phase.HALTED);
       Path note = cluster.dataDirectory(1).resolve(NodeDirectory.EXCLUDED);
       assertTrue(alone.health().toString().contains("delete " + note), alone.health().toString());
 

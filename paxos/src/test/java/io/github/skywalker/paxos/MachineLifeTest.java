@@ -9,6 +9,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -316,7 +317,8 @@ class MachineLifeTest {
     first.close();
     Node node = start(blocksIn);
     machines.get(loading).awaitBlocked();
-    Await.seconds(20).until(() -> node.groups().stream().allMatch(node::isMaster));
+    Await.seconds(20)
+        .until(() -> node.groups().stream().allMatch(its -> LocalReplica.of(node, its).isMaster()));
     for (int id = 0; id < CALLS.size(); id++) {
       block(node, id, CALLS.get(id));
     }

@@ -11,6 +11,7 @@ import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -306,7 +307,7 @@ final class MachineSupplierTest {
   private void assertBuiltFromLog(Node node) {
     Wait.seconds(30).until(() -> node.health().isReady());
     assertEquals(5, count(node, 0));
-    Wait.seconds(30).until(() -> node.report(0).checkpointInstance() == 0);
+    Wait.seconds(30).until(() -> LocalReplica.of(node, 0).report().checkpointInstance() == 0);
     assertTrue(Files.exists(directory.resolve("groups/0/suspect/manifest")));
   }
 
@@ -340,7 +341,7 @@ final class MachineSupplierTest {
   void aStaticGroupWithAnObjectUsesItsLogAfterARestart() throws IOException {
     writeUnreadableCheckpoint();
     try (Node node = startStatic(group -> group.machine(new Counter()))) {
-      Wait.seconds(30).until(() -> node.report(0).needsRestart());
+      Wait.seconds(30).until(() -> LocalReplica.of(node, 0).report().needsRestart());
       assertTrue(node.health().toString().contains("an unknown format"));
     }
     try (Node node = startStatic(group -> group.machine(new Counter()))) {
@@ -375,7 +376,7 @@ final class MachineSupplierTest {
                   .machine(byGroup)
                   .build())
           .join();
-      Wait.seconds(30).until(() -> node.isMaster(1));
+      Wait.seconds(30).until(() -> LocalReplica.of(node, 1).isMaster());
       write(node, 1, 1, 0);
       assertEquals(Map.of(0, 2, 1, 1), byGroup.counts());
       assertEquals(List.of(), node.health().warnings());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
@@ -64,7 +65,8 @@ final class MachinesWithoutCheckpointsTest {
     propose("bad");
     Node victim = cluster.node(1);
     Wait.seconds(30).until(() -> failures[1] < 0);
-    Wait.seconds(30).until(() -> victim.report(group).state() == GroupReport.State.SERVING);
+    Wait.seconds(30)
+        .until(() -> LocalReplica.of(victim, group).report().state() == GroupReport.State.SERVING);
   }
 
   @Test
@@ -76,7 +78,7 @@ final class MachinesWithoutCheckpointsTest {
     for (int place = 1; place < 3; place++) {
       Node victim = cluster.node(place);
       Wait.seconds(30).until(() -> failures[1] < Integer.MAX_VALUE - 3);
-      assertEquals(GroupReport.State.WAITING, victim.report(group).state());
+      assertEquals(GroupReport.State.WAITING, LocalReplica.of(victim, group).report().state());
     }
     propose("later");
   }

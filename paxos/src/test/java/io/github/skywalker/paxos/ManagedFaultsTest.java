@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -158,7 +159,7 @@ final class ManagedFaultsTest {
     append(cluster.node(0), group, "old");
     append(cluster.node(0), group, "last");
     Node victim = cluster.node(holderOf("a"));
-    victim.readBarrier(group, ReadConsistency.LINEARIZABLE).join();
+    LocalReplica.of(victim, group).readBarrier(ReadConsistency.LINEARIZABLE).join();
     faulty.set(group);
     var unused = victim.control().local().retireMaster(group);
 

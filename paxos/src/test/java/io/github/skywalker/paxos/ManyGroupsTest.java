@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -76,7 +77,9 @@ final class ManyGroupsTest {
 
   private static List<String> executed(
       Node node, Map<Key, TestCluster.Recorder> machines, int id, int group) throws Exception {
-    node.readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(node, group)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     return machines.get(new Key(id, group)).executed;
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -69,7 +70,11 @@ final class MasterBalancerTest {
     Map<Integer, Integer> led = new TreeMap<>();
     int masters = 0;
     for (int id : nodes) {
-      int own = (int) cluster.node(id).groups().stream().filter(cluster.node(id)::isMaster).count();
+      int own =
+          (int)
+              cluster.node(id).groups().stream()
+                  .filter(group -> LocalReplica.of(cluster.node(id), group).isMaster())
+                  .count();
       led.put(id, own);
       masters += own;
     }
@@ -83,7 +88,7 @@ final class MasterBalancerTest {
   }
 
   private static List<Optional<Master>> masters(Node node) {
-    return node.groups().stream().map(node::master).toList();
+    return node.groups().stream().map(its -> LocalReplica.of(node, its).master()).toList();
   }
 
   /** Proposes on one node after the other, except on the one that an operator restarts. */
@@ -169,7 +174,11 @@ final class MasterBalancerTest {
           await(
               () ->
                   cluster.node(restarted).groups().stream()
-                      .allMatch(group -> cluster.node(restarted).master(group).isPresent()));
+                      .allMatch(
+                          group ->
+                              LocalReplica.of(cluster.node(restarted), group)
+                                  .master()
+                                  .isPresent()));
           clients.use(id);
         }
         awaitLed(cluster, even);

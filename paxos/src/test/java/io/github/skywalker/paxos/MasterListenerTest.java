@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MasterListener;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -44,7 +45,7 @@ final class MasterListenerTest {
         return;
       }
       jobs.add(id);
-      OptionalLong token = cluster.node(id).fencingToken(0);
+      OptionalLong token = LocalReplica.of(cluster.node(id), 0).fencingToken();
       if (jobs.size() > 1 || !token.equals(OptionalLong.of(master.get().version()))) {
         faults.add("node " + id + " with " + token + " was told " + master + "; jobs " + jobs);
       }
@@ -78,15 +79,15 @@ final class MasterListenerTest {
   void aMasterThatIsCutOffIsToldBeforeItsSuccessor(boolean isFast) throws Exception {
     fastFailover = isFast;
     int first = startAll();
-    long token = cluster.node(first).fencingToken(0).orElseThrow();
+    long token = LocalReplica.of(cluster.node(first), 0).fencingToken().orElseThrow();
     cluster.world(first).loses = message -> true;
     cluster.world(first).drops = message -> true;
 
     await(() -> !jobs.isEmpty() && !jobs.equals(Set.of(first)));
     int second = jobs.iterator().next();
     assertNotEquals(first, second);
-    assertEquals(OptionalLong.empty(), cluster.node(first).fencingToken(0));
-    assertTrue(cluster.node(second).fencingToken(0).orElseThrow() > token);
+    assertEquals(OptionalLong.empty(), LocalReplica.of(cluster.node(first), 0).fencingToken());
+    assertTrue(LocalReplica.of(cluster.node(second), 0).fencingToken().orElseThrow() > token);
   }
 
   @Test
@@ -96,7 +97,7 @@ final class MasterListenerTest {
     cluster.stop(other);
     cluster.stop(cluster.other(master));
     await(jobs::isEmpty);
-    assertFalse(cluster.node(master).isMaster(0));
+    assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
 
     start(other);
     int next = cluster.master();
@@ -115,8 +116,11 @@ final class MasterListenerTest {
 
     start(master);
     await(() -> cluster.machine(master).executed.contains("x"));
-    cluster.node(master).read(0, ReadConsistency.LOCAL, () -> "after all notices").join();
-    assertEquals(master, cluster.node(master).master(0).orElseThrow().member().nodeId());
+    LocalReplica.of(cluster.node(master), 0)
+        .read(ReadConsistency.LOCAL, () -> "after all notices")
+        .join();
+    assertEquals(
+        master, LocalReplica.of(cluster.node(master), 0).master().orElseThrow().member().nodeId());
     assertEquals(Set.of(), jobs);
   }
 
@@ -131,8 +135,8 @@ final class MasterListenerTest {
       await(
           () -> {
             for (int id = 1; id <= 3; id++) {
-              OptionalLong token = cluster.node(id).fencingToken(0);
-              assertEquals(cluster.node(id).isMaster(0), token.isPresent());
+              OptionalLong token = LocalReplica.of(cluster.node(id), 0).fencingToken();
+              assertEquals(LocalReplica.of(cluster.node(id), 0).isMaster(), token.isPresent());
               if (token.isPresent()) {
                 assertEquals(id, owners.merge(token.getAsLong(), id, (first, later) -> first));
               }

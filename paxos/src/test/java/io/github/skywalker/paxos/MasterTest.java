@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -76,8 +77,9 @@ final class MasterTest {
       assertEquals(Status.OK, cluster.propose(master, "x").status());
       for (int id = 1; id <= 3; id++) {
         cluster.catchUp(id);
-        assertEquals(master, cluster.node(id).master(0).orElseThrow().member().nodeId());
-        assertEquals(id == master, cluster.node(id).isMaster(0));
+        assertEquals(
+            master, LocalReplica.of(cluster.node(id), 0).master().orElseThrow().member().nodeId());
+        assertEquals(id == master, LocalReplica.of(cluster.node(id), 0).isMaster());
       }
     }
   }
@@ -109,11 +111,11 @@ final class MasterTest {
   void anotherNodeBecomesMasterWhenTheMasterStops() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
       int first = cluster.master();
-      long version = cluster.node(first).master(0).orElseThrow().version();
+      long version = LocalReplica.of(cluster.node(first), 0).master().orElseThrow().version();
       cluster.stop(first);
       int second = cluster.master();
       assertNotEquals(first, second);
-      Master now = cluster.node(second).master(0).orElseThrow();
+      Master now = LocalReplica.of(cluster.node(second), 0).master().orElseThrow();
       assertTrue(now.version() > version, "versions of masterships rise");
       assertEquals(Status.OK, cluster.propose(cluster.other(second), "x").status());
     }
@@ -151,7 +153,7 @@ final class MasterTest {
       for (int successor : new int[] {3, 1, 2}) {
         int master = cluster.master();
         cluster.catchUp(master);
-        await(() -> cluster.node(master).report(0).peers().size() == 2);
+        await(() -> LocalReplica.of(cluster.node(master), 0).report().peers().size() == 2);
         ControlResult result =
             cluster
                 .node(master)
@@ -160,9 +162,10 @@ final class MasterTest {
                 .moveMaster(0, successor)
                 .get(20, TimeUnit.SECONDS);
         assertEquals(Status.OK, result.status(), result::detail);
-        await(() -> cluster.node(successor).isMaster(0));
+        await(() -> LocalReplica.of(cluster.node(successor), 0).isMaster());
       }
-      await(() -> cluster.node(1).master(0).orElseThrow().member().nodeId() == 2);
+      await(
+          () -> LocalReplica.of(cluster.node(1), 0).master().orElseThrow().member().nodeId() == 2);
       ControlResult refused =
           cluster.node(1).control().local().moveMaster(0, 3).get(20, TimeUnit.SECONDS);
       assertEquals(Status.NOT_MASTER, refused.status());
@@ -219,20 +222,23 @@ final class MasterTest {
           IntStream.range(0, cluster.groups).boxed().collect(groupingBy(cluster::master));
       int node = Collections.max(led.keySet(), comparing(id -> led.get(id).size()));
       List<Integer> groups = led.get(node);
-      await(() -> groups.stream().allMatch(cluster.node(node)::isMaster));
+      await(
+          () ->
+              groups.stream()
+                  .allMatch(group -> LocalReplica.of(cluster.node(node), group).isMaster()));
 
       int handedOver = groups.remove(0);
       var result = cluster.node(node).control().local().retireMaster(handedOver);
       while (!result.isDone() || cluster.master(handedOver) == node) {
         for (int group : groups) {
           var unused = cluster.node(node).propose(group, bytes("x")).get(20, TimeUnit.SECONDS);
-          assertTrue(cluster.node(node).isMaster(group), "of group " + group);
+          assertTrue(LocalReplica.of(cluster.node(node), group).isMaster(), "of group " + group);
         }
       }
       assertEquals(Status.OK, result.get().status());
       for (int group : groups) {
         var unused = cluster.node(node).propose(group, bytes("y")).get(20, TimeUnit.SECONDS);
-        assertTrue(cluster.node(node).isMaster(group), "of group " + group);
+        assertTrue(LocalReplica.of(cluster.node(node), group).isMaster(), "of group " + group);
       }
     }
   }
@@ -258,7 +264,7 @@ final class MasterTest {
     try (TestCluster cluster =
         new TestCluster(directory, 3, 3).withStableMasters().startFounders()) {
       int first = cluster.master();
-      long version = cluster.node(first).master(0).orElseThrow().version();
+      long version = LocalReplica.of(cluster.node(first), 0).master().orElseThrow().version();
       assertEquals(Status.OK, fenced(cluster, first, version).status());
       assertEquals(
           Status.OK,

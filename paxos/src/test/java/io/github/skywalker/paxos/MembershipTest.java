@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
@@ -67,9 +68,10 @@ final class MembershipTest {
       await(() -> cluster.machine(4).executed.size() == 200);
       ControlResult added = change(cluster, 1, 0, new MembershipChange.Add(cluster.member(4)));
       assertEquals(Status.OK, added.status(), added.detail());
-      await(() -> cluster.node(4).membership(0).contains(4));
+      await(() -> LocalReplica.of(cluster.node(4), 0).membership().contains(4));
       assertEquals(
-          added.membershipVersion().orElseThrow(), cluster.node(1).membership(0).version());
+          added.membershipVersion().orElseThrow(),
+          LocalReplica.of(cluster.node(1), 0).membership().version());
       assertEquals(Status.OK, cluster.propose(4, "from the new one").status());
       cluster.stop(3);
       assertEquals(Status.OK, cluster.propose(4, "with three of four").status());
@@ -93,9 +95,9 @@ final class MembershipTest {
               0,
               new MembershipChange.Replace(master, cluster.member(4)));
       assertEquals(Status.OK, replaced.status(), replaced.detail());
-      await(() -> !cluster.node(master).membership(0).contains(master));
+      await(() -> !LocalReplica.of(cluster.node(master), 0).membership().contains(master));
       assertEquals(Status.INVALID_NODE, cluster.propose(master, "y").status());
-      await(() -> cluster.node(4).membership(0).contains(4));
+      await(() -> LocalReplica.of(cluster.node(4), 0).membership().contains(4));
       assertEquals(Status.OK, cluster.propose(4, "z").status());
     }
   }
@@ -112,7 +114,9 @@ final class MembershipTest {
       cluster.start(3);
       cluster.stop(2);
       assertEquals(Status.OK, cluster.propose(3, "from the new one").status());
-      assertEquals(cluster.member(3), cluster.node(1).membership(0).find(3).orElseThrow());
+      assertEquals(
+          cluster.member(3),
+          LocalReplica.of(cluster.node(1), 0).membership().find(3).orElseThrow());
       assertEquals(2, cluster.machine(3).executed.size());
     }
   }
@@ -127,7 +131,7 @@ final class MembershipTest {
       assertEquals(Status.OK, cluster.propose(1, "x").status());
       ControlResult removed = change(cluster, 1, 0, new MembershipChange.Remove(3));
       assertEquals(Status.OK, removed.status(), removed.detail());
-      await(() -> !cluster.node(3).membership(0).contains(3));
+      await(() -> !LocalReplica.of(cluster.node(3), 0).membership().contains(3));
       ExecutionException tooEarly =
           assertThrows(
               ExecutionException.class,
@@ -159,7 +163,10 @@ final class MembershipTest {
       cluster.stop(away);
       cluster.node(master).control().local().removeGroup(0).get(30, TimeUnit.SECONDS);
       cluster.start(away);
-      await(() -> cluster.node(away).isMaster(0) || cluster.node(third).isMaster(0));
+      await(
+          () ->
+              LocalReplica.of(cluster.node(away), 0).isMaster()
+                  || LocalReplica.of(cluster.node(third), 0).isMaster());
       assertEquals(Status.OK, cluster.propose(away, "y").status());
     }
   }
@@ -198,7 +205,7 @@ final class MembershipTest {
       assertEquals(Status.OK, first.status(), first.detail());
       ControlResult late = change(cluster, 1, 0, new MembershipChange.Remove(2));
       assertEquals(Status.CONFLICT, late.status());
-      assertTrue(cluster.node(1).membership(0).contains(2));
+      assertTrue(LocalReplica.of(cluster.node(1), 0).membership().contains(2));
     }
   }
 
@@ -242,7 +249,7 @@ final class MembershipTest {
       cluster.node(1).propose(0, TestCluster.bytes("too early"), soon, waits::complete);
       assertNotEquals(Status.OK, waits.get(30, TimeUnit.SECONDS).status());
       cluster.start(2);
-      await(() -> cluster.node(2).membership(0).contains(2));
+      await(() -> LocalReplica.of(cluster.node(2), 0).membership().contains(2));
       assertEquals(Status.OK, cluster.propose(1, "with two of three").status());
     }
   }
@@ -270,8 +277,11 @@ final class MembershipTest {
         ProposeResult result = each.get(20, TimeUnit.SECONDS);
         assertEquals(Status.OK, result.status(), result.detail());
       }
-      assertFalse(cluster.node(master).isMaster(0));
-      await(() -> cluster.node(other).master(0).orElseThrow().member().nodeId() != master);
+      assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
+      await(
+          () ->
+              LocalReplica.of(cluster.node(other), 0).master().orElseThrow().member().nodeId()
+                  != master);
     }
   }
 
@@ -292,7 +302,7 @@ final class MembershipTest {
       ControlResult replaced =
           change(cluster, master, 0, new MembershipChange.Replace(gone, cluster.member(4)));
       assertEquals(Status.OK, replaced.status(), replaced.detail());
-      await(() -> cluster.node(4).membership(0).contains(4));
+      await(() -> LocalReplica.of(cluster.node(4), 0).membership().contains(4));
       assertEquals(Status.OK, cluster.propose(4, "without it").status());
       int present = cluster.master();
 
@@ -307,7 +317,7 @@ final class MembershipTest {
                     }
                   });
       cluster.start(gone);
-      await(() -> !cluster.node(gone).membership(0).contains(gone));
+      await(() -> !LocalReplica.of(cluster.node(gone), 0).membership().contains(gone));
       ProposeResult refused = cluster.propose(gone, "as a former member");
       assertEquals(Status.INVALID_NODE, refused.status());
       assertTrue(
@@ -321,7 +331,7 @@ final class MembershipTest {
           cluster.stop(id);
         }
       }
-      assertEquals(GroupReport.Phase.IDLE, cluster.node(gone).report(0).phase());
+      assertEquals(GroupReport.Phase.IDLE, LocalReplica.of(cluster.node(gone), 0).report().phase());
       assertEquals(Map.of(), rounds);
     }
   }

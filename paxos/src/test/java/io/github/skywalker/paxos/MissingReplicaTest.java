@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -183,7 +184,7 @@ final class MissingReplicaTest {
                 node.control().changeEverywhere(remove).join().values().stream()
                     .allMatch(result -> result.status() == Status.OK));
       }
-      assertFalse(cluster.node(2).membership(OTHER).contains(3));
+      assertFalse(LocalReplica.of(cluster.node(2), OTHER).membership().contains(3));
     }
   }
 }

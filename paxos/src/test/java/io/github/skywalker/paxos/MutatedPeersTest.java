@@ -9,6 +9,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -128,7 +129,7 @@ final class MutatedPeersTest {
     CompletableFuture<Long> taken = stepped.node.control().local().checkpoint(GROUP);
     stepped.loop.advance(SteppedNode.STEP_NANOS);
     assertEquals(values.size(), taken.getNow(0L));
-    assertEquals(0, stepped.node.report(GROUP).logInstances());
+    assertEquals(0, LocalReplica.of(stepped.node, GROUP).report().logInstances());
     CompletableFuture<Void> closed = stepped.node.closeAsync();
     stepped.loop.advance(SteppedNode.STEP_NANOS);
     assertTrue(closed.isDone());
@@ -348,7 +349,7 @@ final class MutatedPeersTest {
      * protocol, or because the peers contradict the last value of its checkpoint (Rule V3).
      */
     boolean isHalted() {
-      GroupReport report = node.report(GROUP);
+      GroupReport report = LocalReplica.of(node, GROUP).report();
       report
           .haltReason()
           .ifPresent(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.paxos.operations.Operation;
@@ -84,7 +85,8 @@ final class NamesInTextsTest {
     for (Node node : cluster.runningNodes()) {
       texts.add(node.health().toString());
       texts.addAll(node.control().catalog().layout().notes());
-      node.groups().forEach(id -> node.report(id).haltReason().ifPresent(texts::add));
+      node.groups()
+          .forEach(id -> LocalReplica.of(node, id).report().haltReason().ifPresent(texts::add));
     }
     // The first node is a founder, and the last one lacks some replicas.
     for (Node node : List.of(cluster.node(0), cluster.node(3))) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -75,7 +76,7 @@ final class NewMachineTest {
   }
 
   private static Optional<String> haltReason(TestCluster cluster, int node) {
-    return cluster.node(node).report(0).haltReason();
+    return LocalReplica.of(cluster.node(node), 0).report().haltReason();
   }
 
   @Test
@@ -213,7 +214,7 @@ final class NewMachineTest {
       for (int node = 1; node <= 2; node++) {
         int cleaned = node;
         checkpoint(cluster, node);
-        await(() -> cluster.node(cleaned).report(0).logInstances() == 0);
+        await(() -> LocalReplica.of(cluster.node(cleaned), 0).report().logInstances() == 0);
         cluster.stop(node); // Its memory still had the instances that node 3 lacks.
       }
       cluster.start(1);
@@ -222,7 +223,9 @@ final class NewMachineTest {
       startNew(cluster, 3);
 
       cluster.catchUp(3);
-      assertTrue(cluster.node(3).report(0).checkpointInstance() > 20, "no checkpoint was loaded");
+      assertTrue(
+          LocalReplica.of(cluster.node(3), 0).report().checkpointInstance() > 20,
+          "no checkpoint was loaded");
       assertEquals(cluster.machine(1).executed, cluster.machine(3).executed);
       assertEquals(Optional.empty(), haltReason(cluster, 3));
       assertEquals(List.of(), second.get(3).executed);
@@ -280,8 +283,8 @@ final class NewMachineTest {
 
       cluster.stop(2);
       startNew(cluster, 2);
-      long version = cluster.node(1).membership(0).version();
-      await(() -> cluster.node(2).report(0).appliedUpTo() >= 1);
+      long version = LocalReplica.of(cluster.node(1), 0).membership().version();
+      await(() -> LocalReplica.of(cluster.node(2), 0).report().appliedUpTo() >= 1);
       var add = List.<MembershipChange>of(new MembershipChange.Add(cluster.member(2)));
       assertEquals(
           Status.OK,

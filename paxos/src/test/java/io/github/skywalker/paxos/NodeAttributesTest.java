@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeInfo;
@@ -74,8 +75,8 @@ final class NodeAttributesTest {
           Wait.seconds(30)
               .until(
                   () ->
-                      follower
-                          .master(0)
+                      LocalReplica.of(follower, 0)
+                          .master()
                           .map(its -> follower.control().attributes(its.member().nodeId())),
                   seen -> seen.stream().anyMatch(service("db" + successor)::equals));
       assertEquals(
@@ -147,7 +148,7 @@ final class NodeAttributesTest {
   private static int assertMasterSeen(ManagedCluster cluster, VirtualClient client, int group) {
     NodeInfo seen = client.handle("orders").master().join();
     int place = cluster.placeOf(seen.member().nodeId());
-    assertTrue(cluster.node(place).isMaster(group));
+    assertTrue(LocalReplica.of(cluster.node(place), group).isMaster());
     assertEquals(infoOf(cluster.node(place)), seen);
     cluster
         .runningNodes()
@@ -180,7 +181,10 @@ final class NodeAttributesTest {
       cluster.stop(1);
       cluster.stop(2);
       Wait.seconds(30)
-          .until(() -> cluster.node(0).groups().stream().noneMatch(cluster.node(0)::isMaster));
+          .until(
+              () ->
+                  cluster.node(0).groups().stream()
+                      .noneMatch(id -> LocalReplica.of(cluster.node(0), id).isMaster()));
       assertEquals(Status.TIMEOUT, failureOf(group.withTimeout(Duration.ofSeconds(1))));
     }
   }

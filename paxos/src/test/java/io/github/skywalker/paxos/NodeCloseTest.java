@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
@@ -143,9 +144,9 @@ final class NodeCloseTest {
       blocked.hold();
       List<CompletableFuture<ProposeResult>> results = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
-        long before = cluster.node(1).report(0).chosenUpTo();
+        long before = LocalReplica.of(cluster.node(1), 0).report().chosenUpTo();
         results.add(cluster.node(1).propose(0, bytes("value " + i)));
-        await(() -> cluster.node(1).report(0).chosenUpTo() > before);
+        await(() -> LocalReplica.of(cluster.node(1), 0).report().chosenUpTo() > before);
       }
       await(
           () ->

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -66,9 +67,9 @@ final class NodeProcess {
       return result.status().toString();
     }
     if (command.equals("master")) {
-      return Boolean.toString(node.isMaster(0));
+      return Boolean.toString(LocalReplica.of(node, 0).isMaster());
     }
-    node.readBarrier(0, ReadConsistency.LINEARIZABLE).get();
+    LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE).get();
     return String.join(",", machine.executed);
   }
 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -115,7 +116,9 @@ final class NodeTest {
       assertEquals(Status.OK, cluster.propose(1, "alone").status());
       assertEquals(1, cluster.master());
       assertTrue(
-          cluster.node(1).readBarrier(0, ReadConsistency.LINEARIZABLE).get(10, TimeUnit.SECONDS)
+          LocalReplica.of(cluster.node(1), 0)
+                  .readBarrier(ReadConsistency.LINEARIZABLE)
+                  .get(10, TimeUnit.SECONDS)
               > 0);
     }
   }
@@ -137,7 +140,7 @@ final class NodeTest {
               cluster
                   .node(1)
                   .propose(0, bytes("x"), ProposeOptions.DEFAULT.withMachine(9), result -> {}));
-      assertThrows(NodeException.class, () -> cluster.node(1).report(7));
+      assertThrows(NodeException.class, () -> LocalReplica.of(cluster.node(1), 7).report());
     }
   }
 
@@ -238,7 +241,7 @@ final class NodeTest {
       assertEquals(Status.HALTED, cluster.propose(1, "fail").status());
       assertTrue(told.get(10, TimeUnit.SECONDS).contains("told to fail"));
       assertEquals(Status.UNAVAILABLE, cluster.propose(1, "again").status());
-      assertTrue(cluster.node(1).report(0).haltReason().isPresent());
+      assertTrue(LocalReplica.of(cluster.node(1), 0).report().haltReason().isPresent());
       ProposeResult other = cluster.node(1).propose(1, bytes("x")).get(20, TimeUnit.SECONDS);
       assertEquals(Status.OK, other.status());
     }
@@ -261,7 +264,7 @@ final class NodeTest {
       cluster.startFounders();
       cluster.master();
       assertEquals(Status.HALTED, cluster.propose(1, "x").status());
-      String reason = cluster.node(1).report(0).haltReason().orElseThrow();
+      String reason = LocalReplica.of(cluster.node(1), 0).report().haltReason().orElseThrow();
       assertTrue(reason.contains("the step goes no further"), reason);
     }
   }
@@ -283,7 +286,7 @@ final class NodeTest {
       cluster.master();
       assertEquals(Status.OK, cluster.propose(1, "x").status());
       assertEquals(List.of("x"), cluster.machine(1).executed);
-      await(() -> cluster.node(1).report(0).haltReason().isPresent());
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().haltReason().isPresent());
     }
   }
 
@@ -321,7 +324,10 @@ final class NodeTest {
       assertEquals(Status.Fate.UNKNOWN, result.fate());
       cluster.groupOptions = group -> group; // The timeout would also limit the read at node 2.
       cluster.start(2);
-      await(() -> cluster.node(1).isMaster(0) || cluster.node(2).isMaster(0));
+      await(
+          () ->
+              LocalReplica.of(cluster.node(1), 0).isMaster()
+                  || LocalReplica.of(cluster.node(2), 0).isMaster());
       ProposeResult next = cluster.propose(1, "next");
       while (next.status() != Status.OK) {
         next = cluster.propose(1, "next");
@@ -407,8 +413,8 @@ final class NodeTest {
       }
       for (int id = 1; id <= 3; id++) {
         cluster.catchUp(id);
-        assertTrue(cluster.node(id).master(0).isEmpty());
-        assertFalse(cluster.node(id).isMaster(0));
+        assertTrue(LocalReplica.of(cluster.node(id), 0).master().isEmpty());
+        assertFalse(LocalReplica.of(cluster.node(id), 0).isMaster());
         assertEquals(cluster.machine(1).executed, cluster.machine(id).executed);
       }
     }
@@ -419,7 +425,7 @@ final class NodeTest {
     try (TestCluster cluster = cluster(3).withStableMasters().startFounders()) {
       int master = cluster.master();
       assertEquals(Status.OK, cluster.propose(master, "x").status());
-      GroupReport report = cluster.node(master).report(0);
+      GroupReport report = LocalReplica.of(cluster.node(master), 0).report();
       assertEquals(GroupReport.Phase.PREPARED, report.phase());
       assertTrue(report.isMaster());
       assertEquals(0, report.pendingProposals());
@@ -427,7 +433,10 @@ final class NodeTest {
       assertEquals(3, report.membership().members().size());
       int follower = cluster.other(master);
       cluster.catchUp(follower);
-      await(() -> cluster.node(follower).report(0).phase() == GroupReport.Phase.IDLE);
+      await(
+          () ->
+              LocalReplica.of(cluster.node(follower), 0).report().phase()
+                  == GroupReport.Phase.IDLE);
     }
   }
 }

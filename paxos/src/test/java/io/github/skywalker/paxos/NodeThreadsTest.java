@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
@@ -96,12 +97,19 @@ final class NodeThreadsTest {
         assertTrue(refused.detail().contains("5 proposals on this node"), refused.detail());
       }
       // A barrier waits for the machine only if a decided value is not applied yet.
-      await(() -> node.report(0).chosenUpTo() > node.report(0).appliedUpTo());
-      CompletableFuture<Long> read = node.readBarrier(0, ReadConsistency.LINEARIZABLE);
+      await(
+          () ->
+              LocalReplica.of(node, 0).report().chosenUpTo()
+                  > LocalReplica.of(node, 0).report().appliedUpTo());
+      CompletableFuture<Long> read =
+          LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE);
       ExecutionException refused =
           assertThrows(
               ExecutionException.class,
-              () -> node.readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS));
+              () ->
+                  LocalReplica.of(node, 1)
+                      .readBarrier(ReadConsistency.LINEARIZABLE)
+                      .get(30, TimeUnit.SECONDS));
       assertEquals(Status.OVERLOADED, ((NodeException) refused.getCause()).status());
 
       machines.forEach(TestCluster.Recorder::release);
@@ -110,7 +118,7 @@ final class NodeThreadsTest {
       }
       read.get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, node.propose(2, bytes("x")).get(30, TimeUnit.SECONDS).status());
-      node.readBarrier(1, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+      LocalReplica.of(node, 1).readBarrier(ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
@@ -132,7 +133,10 @@ final class OperatorSafetyTest {
     assertEquals(
         Status.OK, cluster.node(master).propose(former, "old".getBytes(UTF_8)).join().status());
     others.forEach(
-        place -> cluster.node(place).readBarrier(former, ReadConsistency.LINEARIZABLE).join());
+        place ->
+            LocalReplica.of(cluster.node(place), former)
+                .readBarrier(ReadConsistency.LINEARIZABLE)
+                .join());
 
     byte[] last = new byte[1000];
     cluster.worlds.get(others.get(voter)).drops =

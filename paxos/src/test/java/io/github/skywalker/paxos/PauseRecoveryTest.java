@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
@@ -163,6 +164,6 @@ final class PauseRecoveryTest {
 
   private long led(int place) {
     Node node = cluster.node(place);
-    return node.groups().stream().filter(node::isMaster).count();
+    return node.groups().stream().filter(its -> LocalReplica.of(node, its).isMaster()).count();
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status.Fate;
 import io.github.skywalker.paxos.virtual.VirtualTime;
@@ -53,8 +54,8 @@ final class PeerAdmissionTest {
   static void assertExcluded(TestCluster cluster, int node, String reason) throws Exception {
     ProposeResult result = cluster.propose(node, "after it was put back");
     assertNotEquals(Fate.APPLIED, result.status().fate());
-    await(() -> cluster.node(node).report(0).phase() == Phase.HALTED);
-    String why = cluster.node(node).report(0).haltReason().orElseThrow();
+    await(() -> LocalReplica.of(cluster.node(node), 0).report().phase() == Phase.HALTED);
+    String why = LocalReplica.of(cluster.node(node), 0).report().haltReason().orElseThrow();
     assertTrue(why.contains(reason), why);
     assertTrue(why.contains("skywalker replace-member " + node), why);
   }
@@ -105,7 +106,7 @@ final class PeerAdmissionTest {
       HookedWorld world = cluster.freshWorld(2);
       cluster.start(2);
 
-      await(() -> cluster.node(2).report(0).phase() == Phase.LEARNING);
+      await(() -> LocalReplica.of(cluster.node(2), 0).report().phase() == Phase.LEARNING);
       propose(cluster, 1, "with a node that only learns", 5);
       cluster.catchUp(2);
       assertEquals(cluster.machine(1).executed, cluster.machine(2).executed);
@@ -136,7 +137,7 @@ final class PeerAdmissionTest {
         assertExcluded(cluster, id, "with another data directory");
       }
       assertEquals(5, cluster.machine(3).executed.size());
-      assertFalse(cluster.node(3).report(0).haltReason().isPresent());
+      assertFalse(LocalReplica.of(cluster.node(3), 0).report().haltReason().isPresent());
     }
   }
 

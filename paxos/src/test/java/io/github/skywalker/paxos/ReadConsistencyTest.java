@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
@@ -47,7 +48,7 @@ class ReadConsistencyTest {
           }
           return message.hasHeartbeat();
         };
-    cluster.node(master).readBarrier(0, consistency).join();
+    LocalReplica.of(cluster.node(master), 0).readBarrier(consistency).join();
     return asked.get();
   }
 
@@ -66,16 +67,17 @@ class ReadConsistencyTest {
   void aSuspendedMasterHasNoLeaseUntilItIsGrantedANewOne() throws Exception {
     try (TestCluster cluster = cluster().startFounders()) {
       int master = cluster.master();
-      long version = cluster.node(master).master(0).orElseThrow().version();
+      long version = LocalReplica.of(cluster.node(master), 0).master().orElseThrow().version();
       assertFalse(asksOtherMembers(cluster, master, ReadConsistency.LEASE));
 
       cluster.world(master).wakeUp();
 
-      assertFalse(cluster.node(master).isMaster(0));
+      assertFalse(LocalReplica.of(cluster.node(master), 0).isMaster());
       assertTrue(asksOtherMembers(cluster, master, ReadConsistency.LEASE));
       cluster.world(master).loses = message -> false;
-      await(() -> cluster.node(master).isMaster(0));
-      assertEquals(version, cluster.node(master).master(0).orElseThrow().version());
+      await(() -> LocalReplica.of(cluster.node(master), 0).isMaster());
+      assertEquals(
+          version, LocalReplica.of(cluster.node(master), 0).master().orElseThrow().version());
     }
   }
 
@@ -100,7 +102,9 @@ class ReadConsistencyTest {
           () -> {
             int before = syncs.get();
             for (int i = 0; i < 30; i++) {
-              cluster.node(1 + i % 3).readBarrier(0, ReadConsistency.LINEARIZABLE).join();
+              LocalReplica.of(cluster.node(1 + i % 3), 0)
+                  .readBarrier(ReadConsistency.LINEARIZABLE)
+                  .join();
             }
             return syncs.get() == before;
           });
@@ -113,8 +117,12 @@ class ReadConsistencyTest {
       int master = cluster.master();
       Node node = cluster.node(master);
       cluster.world(master).loses = Envelope::hasConfirm;
-      var patient = node.read(0, ReadConsistency.LINEARIZABLE, Duration.ofMinutes(5), () -> 1);
-      var hasty = node.read(0, ReadConsistency.LINEARIZABLE, Duration.ofMillis(1), () -> 2);
+      var patient =
+          LocalReplica.of(node, 0)
+              .read(ReadConsistency.LINEARIZABLE, Duration.ofMinutes(5), () -> 1);
+      var hasty =
+          LocalReplica.of(node, 0)
+              .read(ReadConsistency.LINEARIZABLE, Duration.ofMillis(1), () -> 2);
 
       Throwable failure = assertThrows(CompletionException.class, hasty::join).getCause();
 
@@ -123,7 +131,7 @@ class ReadConsistencyTest {
       assertEquals(1, patient.join());
       assertThrows(
           IllegalArgumentException.class,
-          () -> node.read(0, ReadConsistency.LOCAL, Duration.ZERO, () -> 3));
+          () -> LocalReplica.of(node, 0).read(ReadConsistency.LOCAL, Duration.ZERO, () -> 3));
     }
   }
 }

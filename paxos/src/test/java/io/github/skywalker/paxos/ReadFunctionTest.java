@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -54,9 +55,8 @@ final class ReadFunctionTest {
       assertEquals(Status.OK, cluster.propose(at, "value " + i).status());
       List<String> executed = cluster.machine(reader).executed;
       int seen =
-          cluster
-              .node(reader)
-              .read(0, ReadConsistency.LINEARIZABLE, executed::size)
+          LocalReplica.of(cluster.node(reader), 0)
+              .read(ReadConsistency.LINEARIZABLE, executed::size)
               .get(30, TimeUnit.SECONDS);
       assertEquals(i + 1, seen);
     }
@@ -66,10 +66,8 @@ final class ReadFunctionTest {
   void anExceptionOfTheFunctionReachesTheCaller() throws Exception {
     IllegalStateException fault = new IllegalStateException("no such account");
     CompletableFuture<Object> answer =
-        cluster
-            .node(2)
+        LocalReplica.of(cluster.node(2), 0)
             .read(
-                0,
                 ReadConsistency.LINEARIZABLE,
                 () -> {
                   throw fault;
@@ -83,7 +81,8 @@ final class ReadFunctionTest {
   /** The groups that a node does not host are refused as for other calls. */
   @Test
   void aReadFromAnUnknownGroupFails() {
-    CompletableFuture<String> answer = cluster.node(1).read(77, ReadConsistency.LOCAL, () -> "");
+    CompletableFuture<String> answer =
+        LocalReplica.of(cluster.node(1), 77).read(ReadConsistency.LOCAL, () -> "");
     ExecutionException thrown =
         assertThrows(ExecutionException.class, () -> answer.get(30, TimeUnit.SECONDS));
     assertEquals(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeOptions;
@@ -99,9 +100,8 @@ final class ReadFunctionThreadsTest {
       if (i % 10 == 0) {
         assertEquals(
             0,
-            cluster
-                .node(1)
-                .read(0, kinds[i / 10 % kinds.length], () -> pair.first - pair.second)
+            LocalReplica.of(cluster.node(1), 0)
+                .read(kinds[i / 10 % kinds.length], () -> pair.first - pair.second)
                 .get(30, TimeUnit.SECONDS));
       }
     }
@@ -114,7 +114,8 @@ final class ReadFunctionThreadsTest {
     int node = cluster.master();
     CompletableFuture<?> blocked = blockMachineAt(node, "blocks");
     CompletableFuture<String> answer =
-        cluster.node(node).read(0, ReadConsistency.LINEARIZABLE, () -> "too early");
+        LocalReplica.of(cluster.node(node), 0)
+            .read(ReadConsistency.LINEARIZABLE, () -> "too early");
     ExecutionException thrown =
         assertThrows(ExecutionException.class, () -> answer.get(30, TimeUnit.SECONDS));
     assertEquals(Status.TIMEOUT, assertInstanceOf(NodeException.class, thrown.getCause()).status());
@@ -141,7 +142,8 @@ final class ReadFunctionThreadsTest {
   void readsBehindAFaultyMachineFailAndFreeTheirPlaces() throws Exception {
     CompletableFuture<?> fails = blockMachineAt(1, "fail");
     CompletableFuture<String> answer =
-        cluster.node(1).read(0, ReadConsistency.LINEARIZABLE, () -> "half executed");
+        LocalReplica.of(cluster.node(1), 0)
+            .read(ReadConsistency.LINEARIZABLE, () -> "half executed");
     await(() -> waitingReads() == 1);
     cluster.machine(1).release();
     fails.get(30, TimeUnit.SECONDS);

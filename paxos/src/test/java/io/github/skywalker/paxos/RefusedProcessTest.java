@@ -12,6 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Probe;
@@ -61,12 +62,13 @@ final class RefusedProcessTest {
                   .diskReserveBytes(0)
                   .group(cluster.group(0, 2, machine))
                   .build())) {
-        await(() -> second.report(0).phase() == Phase.HALTED);
-        String why = second.report(0).haltReason().orElseThrow();
+        await(() -> LocalReplica.of(second, 0).report().phase() == Phase.HALTED);
+        String why = LocalReplica.of(second, 0).report().haltReason().orElseThrow();
         assertTrue(why.contains("another running process of node 2"), why);
       }
       propose(cluster, 2, "the first process goes on", 5);
-      assertEquals(List.of(), cluster.node(2).report(0).haltReason().stream().toList());
+      assertEquals(
+          List.of(), LocalReplica.of(cluster.node(2), 0).report().haltReason().stream().toList());
     }
   }
 

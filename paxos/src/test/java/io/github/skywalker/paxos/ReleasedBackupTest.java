@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -95,7 +96,7 @@ class ReleasedBackupTest {
     for (int group = 0; group < GROUPS; group++) {
       List<String> values = Files.readAllLines(ReleasedBackupWriter.values(directory, part, group));
       assertFalse(values.isEmpty());
-      node.readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, SECONDS);
+      LocalReplica.of(node, group).readBarrier(ReadConsistency.LINEARIZABLE).get(30, SECONDS);
       assertEquals(values, histories.get(group).values);
 
       ProposeOptions once = ProposeOptions.DEFAULT.withRequestId(RequestId.create());

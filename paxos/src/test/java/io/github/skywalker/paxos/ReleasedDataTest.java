@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -82,7 +83,7 @@ class ReleasedDataTest {
         assertAllHold(group, values);
         assertEquals(
             facts.getProperty("membership." + group),
-            ReleasedDataWriter.text(nodes.get(1).membership(group)));
+            ReleasedDataWriter.text(LocalReplica.of(nodes.get(1), group).membership()));
 
         values.add("a value of this build");
         ProposeResult result =
@@ -103,7 +104,9 @@ class ReleasedDataTest {
   private void assertAllHold(int group, List<String> values) throws Exception {
     for (Node node : nodes.values()) {
       if (node.groups().contains(group)) {
-        node.readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+        LocalReplica.of(node, group)
+            .readBarrier(ReadConsistency.LINEARIZABLE)
+            .get(30, TimeUnit.SECONDS);
         assertEquals(values, histories.get(List.of(node.self().nodeId(), group)).values);
       }
     }
@@ -112,12 +115,13 @@ class ReleasedDataTest {
   /** Checks the groups whose logs are damaged on node 3, and the group that was removed from it. */
   private void assertNode3KeepsItsDamageAndItsRemoval() {
     Node node = nodes.get(3);
-    GroupReport damaged = node.report(DAMAGED);
+    GroupReport damaged = LocalReplica.of(node, DAMAGED).report();
     assertEquals(GroupReport.Phase.LEARNING, damaged.phase());
     assertTrue(damaged.haltReason().orElseThrow().contains("Votes may be lost"));
-    TestCluster.await(() -> node.report(RELEARNED).phase() != GroupReport.Phase.LEARNING);
-    assertEquals("", node.report(RELEARNED).haltReason().orElse(""));
-    assertFalse(node.membership(CHANGED).contains(3));
+    TestCluster.await(
+        () -> LocalReplica.of(node, RELEARNED).report().phase() != GroupReport.Phase.LEARNING);
+    assertEquals("", LocalReplica.of(node, RELEARNED).report().haltReason().orElse(""));
+    assertFalse(LocalReplica.of(node, CHANGED).membership().contains(3));
     GroupOptions removed = options(REMOVED, new ReleasedDataWriter.History(false));
     ExecutionException refused =
         assertThrows(

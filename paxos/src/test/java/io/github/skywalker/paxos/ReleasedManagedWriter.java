@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  * leaves once between the rounds, which is in the checkpoint of the first node. The last entries of
  * the log have the orderly stop of the third node.
  */
+@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedManagedWriter {
 
   static final int NODES = 4;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.Releases;
@@ -110,7 +111,10 @@ final class ReleasedRepairTest {
             .map(Dispute.Replica::nodeId)
             .toList());
     Wait.seconds(30)
-        .until(() -> cluster.node(FAULTY).report(group).state() == GroupReport.State.DISPUTED);
+        .until(
+            () ->
+                LocalReplica.of(cluster.node(FAULTY), group).report().state()
+                    == GroupReport.State.DISPUTED);
 
     int right = cluster.node(0).self().nodeId();
     assertEquals(Status.OK, cluster.node(0).control().resolveDispute(group, right).join().status());

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * <p>Each value has a request id. The first half of them is in the checkpoints, and the second half
  * only in the logs.
  */
+@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedRepairWriter {
 
   static final String TYPE = "compared";

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
@@ -64,7 +65,8 @@ final class RemoteControlTest {
 
   private int ledBy(int id) {
     Node node = cluster.node(id);
-    return (int) node.groups().stream().filter(node::isMaster).count();
+    return (int)
+        node.groups().stream().filter(its -> LocalReplica.of(node, its).isMaster()).count();
   }
 
   @Test
@@ -138,7 +140,7 @@ final class RemoteControlTest {
 
     assertEquals(Status.OK, get(cluster.node(third).propose(5, new byte[] {1})).status());
     long taken = get(control.on(to).checkpoint(5));
-    assertEquals(taken, cluster.node(to).report(5).checkpointInstance());
+    assertEquals(taken, LocalReplica.of(cluster.node(to), 5).report().checkpointInstance());
     assertEquals(
         ControlResult.of(Status.UNAVAILABLE, "group 99 is not open on node " + to),
         get(control.on(to).checkpoint(99).handle((none, why) -> ControlResult.ofFailure(why))));
@@ -149,7 +151,10 @@ final class RemoteControlTest {
     ClusterControl control = cluster.node(1).control();
     NodeControl second = control.on(2);
     transfer(control, 5, 2);
-    await(() -> second.retireMaster(5).join().isOk() || !cluster.node(2).isMaster(5));
+    await(
+        () ->
+            second.retireMaster(5).join().isOk()
+                || !LocalReplica.of(cluster.node(2), 5).isMaster());
     await(() -> second.retireMaster(5).join().master().isPresent());
 
     assertEquals(Status.OK, get(second.pauseLogCleaner(5)).status());
@@ -184,10 +189,10 @@ final class RemoteControlTest {
     await(
         () -> {
           cluster.master(group);
-          if (!cluster.node(to).isMaster(group)) {
+          if (!LocalReplica.of(cluster.node(to), group).isMaster()) {
             control.moveMaster(group, to).join();
           }
-          return cluster.node(to).isMaster(group);
+          return LocalReplica.of(cluster.node(to), group).isMaster();
         });
   }
 

@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
@@ -160,7 +161,9 @@ final class ReturnCostTest {
 
   private Set<Integer> groupsLedBy(int place) {
     Node node = cluster.node(place);
-    return node.groups().stream().filter(node::isMaster).collect(Collectors.toSet());
+    return node.groups().stream()
+        .filter(its -> LocalReplica.of(node, its).isMaster())
+        .collect(Collectors.toSet());
   }
 
   private void pause(int place, Duration time) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -83,8 +84,8 @@ final class RolloutTest {
     cluster.catalog(0).resumeMoves().join();
     ready.join();
     assertTrue(empty.health().isReady());
-    assertTrue(empty.membership(group).contains(cluster.id(2)));
-    assertTrue(empty.membership(Catalog.GROUP).contains(cluster.id(2)));
+    assertTrue(LocalReplica.of(empty, group).membership().contains(cluster.id(2)));
+    assertTrue(LocalReplica.of(empty, Catalog.GROUP).membership().contains(cluster.id(2)));
   }
 
   @Test
@@ -133,7 +134,7 @@ final class RolloutTest {
 
       slow.drops = message -> false;
       empty.ready().join();
-      assertTrue(empty.membership(lab.group).contains(lab.cluster.id(2)));
+      assertTrue(LocalReplica.of(empty, lab.group).membership().contains(lab.cluster.id(2)));
     }
   }
 
@@ -144,13 +145,13 @@ final class RolloutTest {
     cluster.startFirst(3);
     int group = createGroup("g", 3);
     cluster.stop(1);
-    assertEquals(1, cluster.node(0).membership(group).members().size());
+    assertEquals(1, LocalReplica.of(cluster.node(0), group).membership().members().size());
     cluster.loseDisk(2);
     cluster.start(1).ready().join();
 
     Node witness = cluster.start(2);
     witness.ready().join();
-    assertTrue(witness.membership(group).contains(cluster.id(2)));
+    assertTrue(LocalReplica.of(witness, group).membership().contains(cluster.id(2)));
   }
 
   /** The catalog takes the third node for one that leaves, until its report arrives. */
@@ -178,11 +179,12 @@ final class RolloutTest {
 
     Wait.seconds(60).until(() -> nodes.stream().anyMatch(node -> node.health().isReady()));
     Node first = nodes.stream().filter(node -> node.health().isReady()).findFirst().orElseThrow();
-    int members = first.membership(group).members().size();
-    Wait.seconds(5).throughout(() -> first.membership(group).members().size() >= members);
+    int members = LocalReplica.of(first, group).membership().members().size();
+    Wait.seconds(5)
+        .throughout(() -> LocalReplica.of(first, group).membership().members().size() >= members);
     worlds.forEach(world -> world.drops = message -> false);
     nodes.forEach(node -> node.ready().join());
-    assertEquals(3, first.membership(group).members().size());
+    assertEquals(3, LocalReplica.of(first, group).membership().members().size());
   }
 
   @Test
@@ -196,7 +198,7 @@ final class RolloutTest {
 
     Node fourth = cluster.start(3);
     fourth.ready().join();
-    assertFalse(fourth.membership(Catalog.GROUP).contains(cluster.id(2)));
+    assertFalse(LocalReplica.of(fourth, Catalog.GROUP).membership().contains(cluster.id(2)));
   }
 
   @Test
@@ -212,7 +214,7 @@ final class RolloutTest {
 
     world.drops = message -> false;
     Wait.seconds(30).until(() -> node.health().isReady());
-    assertTrue(node.report(group).appliedUpTo() >= last);
+    assertTrue(LocalReplica.of(node, group).report().appliedUpTo() >= last);
   }
 
   @Test
@@ -280,10 +282,10 @@ final class RolloutTest {
     cluster.startFirst(3);
     int group = createGroup("g", 3);
     cluster.stop(2);
-    assertEquals(2, cluster.node(0).membership(group).members().size());
+    assertEquals(2, LocalReplica.of(cluster.node(0), group).membership().members().size());
 
     cluster.start(2).ready().join();
-    assertEquals(3, cluster.node(2).membership(group).members().size());
+    assertEquals(3, LocalReplica.of(cluster.node(2), group).membership().members().size());
   }
 
   @Test
@@ -299,12 +301,12 @@ final class RolloutTest {
     cluster.worlds.get(3).losesTo = node -> node != leaving;
     // Only this node is sure to hear that the fourth one follows the catalog.
     Wait.seconds(10).until(() -> cluster.node(0).health().warnings().toString().contains("link"));
-    Wait.seconds(10).until(() -> cluster.node(0).isMaster(Catalog.GROUP));
+    Wait.seconds(10).until(() -> LocalReplica.of(cluster.node(0), Catalog.GROUP).isMaster());
     cluster.worlds.get(3).losesTo = node -> false;
 
     cluster.stop(0);
-    assertFalse(cluster.node(1).membership(group).contains(leaving));
-    assertFalse(cluster.node(1).membership(Catalog.GROUP).contains(leaving));
+    assertFalse(LocalReplica.of(cluster.node(1), group).membership().contains(leaving));
+    assertFalse(LocalReplica.of(cluster.node(1), Catalog.GROUP).membership().contains(leaving));
   }
 
   @Test
@@ -319,7 +321,7 @@ final class RolloutTest {
     slow.drops = (Envelope message) -> message.getGroup() == group;
 
     TestBed.current().closeTogether(leaving);
-    assertEquals(1, cluster.node(0).membership(group).members().size());
+    assertEquals(1, LocalReplica.of(cluster.node(0), group).membership().members().size());
     assertEquals("a", read(0, group));
   }
 

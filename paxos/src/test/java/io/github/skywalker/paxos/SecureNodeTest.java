@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeObserver;
@@ -66,7 +67,7 @@ final class SecureNodeTest {
       // At the master, because a forwarded proposal may be repeated and take a further instance.
       assertEquals(Status.OK, cluster.propose(cluster.master(), "before").status());
       cluster.catchUp(1);
-      GroupReport before = cluster.node(1).report(0);
+      GroupReport before = LocalReplica.of(cluster.node(1), 0).report();
 
       // A process with the key of node 3 can pass neither for node 2 nor for a new node.
       TlsFiles stolen =
@@ -87,7 +88,7 @@ final class SecureNodeTest {
       }
       TestCluster.await(() -> refused.containsKey("it does not speak TLS"));
 
-      GroupReport after = cluster.node(1).report(0);
+      GroupReport after = LocalReplica.of(cluster.node(1), 0).report();
       assertEquals(before.promised(), after.promised());
       assertEquals(before.chosenUpTo(), after.chosenUpTo());
       assertEquals(before.master(), after.master());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.paxos.TestCluster.Recorder;
@@ -34,7 +35,7 @@ class SkipWhileLoadingTest {
       cluster.awaitFinalized();
       long bad =
           cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad")).join().instance();
-      Await.seconds(30).until(() -> robust.report(0).appliedUpTo() >= bad);
+      Await.seconds(30).until(() -> LocalReplica.of(robust, 0).report().appliedUpTo() >= bad);
       robust.control().local().checkpoint(0).join();
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);
@@ -59,7 +60,7 @@ class SkipWhileLoadingTest {
       cluster.stop(3);
       Recorder restarted = loading.stored();
       Node repaired = cluster.start(3, restarted);
-      Await.seconds(30).until(() -> repaired.report(0).state() == State.SERVING);
+      Await.seconds(30).until(() -> LocalReplica.of(repaired, 0).report().state() == State.SERVING);
       assertEquals(1, repaired.statistics().repairs().begun().get(RepairCause.SKIPPED_COMMAND));
       assertFalse(restarted.executed.contains("bad"), restarted.executed::toString);
     }

@@ -8,6 +8,7 @@ import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeObserver;
@@ -316,13 +317,13 @@ public final class SlowCopyCluster implements AutoCloseable {
     long newest =
         nodes.runningNodes().stream()
             .filter(each -> each.groups().contains(id))
-            .mapToLong(each -> each.report(id).chosenUpTo())
+            .mapToLong(each -> LocalReplica.of(each, id).report().chosenUpTo())
             .max()
             .orElseThrow();
     return node.groups().contains(id)
-        && node.membership(id).contains(node.self().nodeId())
-        && node.report(id).fetching().isEmpty()
-        && node.report(id).appliedUpTo() >= newest - 2;
+        && LocalReplica.of(node, id).membership().contains(node.self().nodeId())
+        && LocalReplica.of(node, id).report().fetching().isEmpty()
+        && LocalReplica.of(node, id).report().appliedUpTo() >= newest - 2;
   }
 
   /**

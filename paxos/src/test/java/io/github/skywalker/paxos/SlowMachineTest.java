@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.MasterListener;
 import io.github.skywalker.api.Membership;
@@ -140,7 +141,7 @@ final class SlowMachineTest {
       }
       Group slow = ((PaxosNode) cluster.node(3)).find(0);
       TestCluster.await(() -> slow.applier().queue().hasBacklog());
-      long version = cluster.node(1).membership(0).version();
+      long version = LocalReplica.of(cluster.node(1), 0).membership().version();
       ControlResult removal =
           cluster
               .node(1)

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -168,11 +169,13 @@ final class StateComparisonTest {
                           && line.contains("group 0 after instance ")
                           && line.contains("nodes [3] differ from them")),
           lines::toString);
-      await(() -> cluster.node(3).report(0).state() == GroupReport.State.DISPUTED);
+      await(
+          () -> LocalReplica.of(cluster.node(3), 0).report().state() == GroupReport.State.DISPUTED);
       assertTrue(cluster.node(3).health().isReady());
       assertEquals(Status.OK, cluster.node(2).control().resolveDispute(0, 1).join().status());
       await(() -> cluster.node(3).statistics().repairs().begun().get(DIFFERENT_STATE) == 1);
-      await(() -> cluster.node(3).report(0).state() == GroupReport.State.SERVING);
+      await(
+          () -> LocalReplica.of(cluster.node(3), 0).report().state() == GroupReport.State.SERVING);
       await(() -> differing.executed.equals(first.executed));
       assertTrue(Files.exists(cluster.dataDirectory(3).resolve("groups/0/suspect/manifest")));
     }

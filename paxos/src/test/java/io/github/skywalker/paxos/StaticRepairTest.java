@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.RepairCause;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
@@ -34,19 +35,20 @@ final class StaticRepairTest {
       cluster.master();
       assertEquals(Status.OK, cluster.propose(3, "bad").status());
 
-      Wait.seconds(30).until(() -> told.size() == 2 && cluster.node(3).isMaster(0));
+      Wait.seconds(30)
+          .until(() -> told.size() == 2 && LocalReplica.of(cluster.node(3), 0).isMaster());
       assertEquals(Status.OK, cluster.propose(3, "after").status());
-      assertEquals(State.WAITING, cluster.node(1).report(0).state());
+      assertEquals(State.WAITING, LocalReplica.of(cluster.node(1), 0).report().state());
       assertEquals(Status.CONFLICT, cluster.node(3).control().resolveDispute(0, 1).join().status());
       assertEquals(Status.OK, cluster.node(3).control().resolveDispute(0, 3).join().status());
       Wait.seconds(30)
           .until(
               () ->
-                  cluster.node(1).report(0).needsRestart()
-                      && cluster.node(2).report(0).needsRestart());
+                  LocalReplica.of(cluster.node(1), 0).report().needsRestart()
+                      && LocalReplica.of(cluster.node(2), 0).report().needsRestart());
 
       for (int id = 1; id <= 2; id++) {
-        GroupReport report = cluster.node(id).report(0);
+        GroupReport report = LocalReplica.of(cluster.node(id), 0).report();
         assertEquals(
             List.of(State.REBUILDING, true), List.of(report.state(), report.needsRestart()));
         assertEquals(

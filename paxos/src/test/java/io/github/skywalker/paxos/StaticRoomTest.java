@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
@@ -41,12 +42,12 @@ final class StaticRoomTest {
 
   private void load(Node node, int group, int count) {
     int left = count;
-    for (; left > 0 && node.hasRoom(group); left--) {
+    for (; left > 0 && LocalReplica.of(node, group).hasRoom(); left--) {
       node.propose(group, new byte[1], result -> results.add(result.status()));
     }
     int rest = left;
     if (rest > 0) {
-      var unused = node.awaitRoom(group).thenRun(() -> load(node, group, rest));
+      var unused = LocalReplica.of(node, group).awaitRoom().thenRun(() -> load(node, group, rest));
     }
   }
 
@@ -86,17 +87,18 @@ final class StaticRoomTest {
       Node master = cluster.node(id);
       cluster.stop(id % 3 + 1);
       cluster.stop((id + 1) % 3 + 1);
-      while (master.hasRoom(0)) {
+      while (LocalReplica.of(master, 0).hasRoom()) {
         master.propose(0, new byte[1], result -> {});
       }
-      CompletableFuture<Void> room = master.awaitRoom(0);
+      CompletableFuture<Void> room = LocalReplica.of(master, 0).awaitRoom();
       VirtualBed.pass(Duration.ofSeconds(seconds));
       assertFalse(room.isDone());
 
       cluster.stop(id);
 
       Wait.seconds(30).until(room::isDone, isDone -> isDone);
-      assertTrue(master.hasRoom(0) && master.awaitRoom(7).isDone());
+      assertTrue(
+          LocalReplica.of(master, 0).hasRoom() && LocalReplica.of(master, 7).awaitRoom().isDone());
     }
   }
 

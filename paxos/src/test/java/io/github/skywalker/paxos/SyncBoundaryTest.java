@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -117,7 +118,7 @@ final class SyncBoundaryTest {
   private int master() throws Exception {
     await(() -> TestCluster.isSettled(nodes));
     for (int i = 0; i < 3; i++) {
-      if (nodes.get(i).isMaster(0)) {
+      if (LocalReplica.of(nodes.get(i), 0).isMaster()) {
         ProposeResult first = nodes.get(i).propose(0, bytes("first")).get(30, TimeUnit.SECONDS);
         assertEquals(Status.OK, first.status());
         return i;
@@ -136,7 +137,7 @@ final class SyncBoundaryTest {
     }
     worlds.get(follower).gate.set(true);
     worlds.get(other).gate.set(true);
-    long before = nodes.get(master).report(0).chosenUpTo();
+    long before = LocalReplica.of(nodes.get(master), 0).report().chosenUpTo();
     CompletableFuture<ProposeResult> result = nodes.get(master).propose(0, bytes("held up"));
     await(() -> worlds.get(follower).gate.holdsAThread());
     await(() -> worlds.get(other).gate.holdsAThread());
@@ -157,7 +158,7 @@ final class SyncBoundaryTest {
     int other = (master + 2) % 3;
     worlds.get(master).gate.set(true);
     worlds.get(other).gate.set(true);
-    long before = nodes.get(master).report(0).chosenUpTo();
+    long before = LocalReplica.of(nodes.get(master), 0).report().chosenUpTo();
     CompletableFuture<ProposeResult> result = nodes.get(master).propose(0, bytes("held up"));
     await(() -> voted((master + 1) % 3) > before);
     await(() -> worlds.get(master).gate.holdsAThread());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
@@ -84,7 +85,10 @@ final class TakeoverTest {
   }
 
   private int master() {
-    return nodes.keySet().stream().filter(id -> nodes.get(id).isMaster(0)).findAny().orElse(0);
+    return nodes.keySet().stream()
+        .filter(id -> LocalReplica.of(nodes.get(id), 0).isMaster())
+        .findAny()
+        .orElse(0);
   }
 
   /** Proposes a value, and lets time pass until it is answered. */

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -346,7 +347,9 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits until a node has applied all acknowledged values. */
   public void catchUp(int id) throws Exception {
-    node(id).readBarrier(0, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(node(id), 0)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
   }
 
   /** Waits for the end of the election in group 0, and returns the master. */
@@ -358,7 +361,7 @@ public final class TestCluster implements AutoCloseable {
   int master(int group) {
     await(() -> isSettled(nodes.values(), group));
     for (Map.Entry<Integer, Node> node : nodes.entrySet()) {
-      if (node.getValue().isMaster(group)) {
+      if (LocalReplica.of(node.getValue(), group).isMaster()) {
         return node.getKey();
       }
     }
@@ -376,7 +379,7 @@ public final class TestCluster implements AutoCloseable {
   private static boolean isSettled(Collection<Node> nodes, int group) {
     List<GroupReport> reports =
         nodes.stream()
-            .map(node -> node.report(group))
+            .map(node -> LocalReplica.of(node, group).report())
             .filter(report -> report.membership().contains(report.nodeId()))
             .toList();
     boolean oneMaster = reports.stream().map(GroupReport::master).distinct().count() == 1;

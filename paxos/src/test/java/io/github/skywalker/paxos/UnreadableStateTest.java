@@ -9,6 +9,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
@@ -181,7 +182,7 @@ final class UnreadableStateTest {
   private void requireCount() {
     Wait.seconds(60)
         .ignoreException(RuntimeException.class)
-        .until(() -> victim().report(group).state() == State.SERVING);
+        .until(() -> LocalReplica.of(victim(), group).report().state() == State.SERVING);
     assertEquals(commands, query().join()[0]);
   }
 
@@ -194,7 +195,8 @@ final class UnreadableStateTest {
       }
       case READ -> {
         var unused =
-            victim().read(group, ReadConsistency.LOCAL, Executors.callable(() -> failIn(call)));
+            LocalReplica.of(victim(), group)
+                .read(ReadConsistency.LOCAL, Executors.callable(() -> failIn(call)));
       }
       case EXECUTE, CAPTURE_DIGEST, DIGEST ->
           Wait.seconds(30)

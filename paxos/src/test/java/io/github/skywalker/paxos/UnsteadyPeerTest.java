@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Multimap;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
@@ -62,7 +63,7 @@ final class UnsteadyPeerTest {
     cluster.start(returning);
     VirtualBed.pass(Duration.ofSeconds(5));
 
-    assertTrue(cluster.node(master).isMaster(0));
+    assertTrue(LocalReplica.of(cluster.node(master), 0).isMaster());
     assertFalse(notices.containsEntry(0, Optional.empty()), notices::toString);
   }
 
@@ -75,13 +76,13 @@ final class UnsteadyPeerTest {
     cluster.freshWorld(returning).drops = message -> message.getGroup() == 1;
     cluster.start(returning);
     VirtualBed.pass(Duration.ofSeconds(10));
-    assertFalse(cluster.node(returning).isMaster(0));
+    assertFalse(LocalReplica.of(cluster.node(returning), 0).isMaster());
 
     cluster.world(master).losesTo = node -> node == cutOff;
     cluster.world(cutOff).losesTo = node -> node == master;
     VirtualBed.pass(Duration.ofSeconds(6));
 
-    assertTrue(cluster.node(returning).isMaster(0));
+    assertTrue(LocalReplica.of(cluster.node(returning), 0).isMaster());
   }
 
   @ParameterizedTest
@@ -94,7 +95,7 @@ final class UnsteadyPeerTest {
           .loopNamed("skywalker-" + master + "-groups-0")
           .execute(() -> VirtualBed.work(Duration.ofMillis(pauseMillis)));
       VirtualBed.pass(Duration.ofMillis(pauseMillis + runMillis));
-      leading += i >= 10 && cluster.node(master).isMaster(0) ? 1 : 0;
+      leading += i >= 10 && LocalReplica.of(cluster.node(master), 0).isMaster() ? 1 : 0;
     }
 
     assertEquals(0, leading);

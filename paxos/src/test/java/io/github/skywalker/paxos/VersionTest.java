@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,8 @@ class VersionTest {
     logger.setLevel(Level.INFO);
     try (TestCluster cluster = new TestCluster(directory, 1, 1).startFounders()) {
       assertTrue(PaxosNode.version().matches("\\d+\\.\\d+\\.\\d+"), PaxosNode.version());
-      assertEquals(PaxosNode.version(), cluster.node(1).report(0).libraryVersion());
+      assertEquals(
+          PaxosNode.version(), LocalReplica.of(cluster.node(1), 0).report().libraryVersion());
       List<String> started =
           lines.list.stream()
               .map(ILoggingEvent::getFormattedMessage)

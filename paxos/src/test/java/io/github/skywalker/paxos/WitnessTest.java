@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
@@ -78,7 +79,7 @@ final class WitnessTest {
   }
 
   private GroupReport report(int node) {
-    return cluster.node(node).report(0);
+    return LocalReplica.of(cluster.node(node), 0).report();
   }
 
   private long deletedUpTo(int node) {
@@ -89,7 +90,7 @@ final class WitnessTest {
   private ControlResult change(MembershipChange... changes) {
     Node node = cluster.node(1);
     return node.control()
-        .changeMembership(0, node.membership(0).version(), List.of(changes))
+        .changeMembership(0, LocalReplica.of(node, 0).membership().version(), List.of(changes))
         .join();
   }
 
@@ -122,7 +123,8 @@ final class WitnessTest {
     assertTrue(refusal.detail().contains("is a witness"), refusal::detail);
     CompletionException read =
         assertThrows(
-            CompletionException.class, () -> witness.readBarrier(0, ReadConsistency.LOCAL).join());
+            CompletionException.class,
+            () -> LocalReplica.of(witness, 0).readBarrier(ReadConsistency.LOCAL).join());
     assertTrue(read.getMessage().contains("is a witness"), read::getMessage);
     Wait.slowly(30, "the refusal of the master")
         .until(

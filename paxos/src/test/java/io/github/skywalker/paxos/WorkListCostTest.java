@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -80,18 +81,22 @@ final class WorkListCostTest {
   @Test
   void aBurstOfCreationsSharesInstancesAndNeedsNoHandOver() throws IOException {
     try (ManagedCluster cluster = start()) {
-      long before = cluster.node(0).report(Catalog.GROUP).chosenUpTo();
+      long before = LocalReplica.of(cluster.node(0), Catalog.GROUP).report().chosenUpTo();
       create(cluster, 600);
       VirtualBed.pass(Duration.ofSeconds(20));
 
-      assertTrue(cluster.node(0).report(Catalog.GROUP).chosenUpTo() - before < 30);
+      assertTrue(
+          LocalReplica.of(cluster.node(0), Catalog.GROUP).report().chosenUpTo() - before < 30);
       Map<Integer, Long> led =
           cluster.catalog(0).layout().groups().stream()
               .filter(group -> group.id() != Catalog.GROUP)
               .collect(Collectors.groupingBy(Layout.Group::master, Collectors.counting()));
       assertEquals(Map.of(cluster.id(0), 200L, cluster.id(1), 200L, cluster.id(2), 200L), led);
       for (int id : cluster.node(0).groups().tailSet(Catalog.GROUP + 1)) {
-        assertEquals(1, cluster.node(0).report(id).chosenUpTo(), "masters of group " + id);
+        assertEquals(
+            1,
+            LocalReplica.of(cluster.node(0), id).report().chosenUpTo(),
+            "masters of group " + id);
       }
     }
   }
@@ -153,8 +158,8 @@ final class WorkListCostTest {
       LongPredicate isHeardAtLag =
           lag -> {
             visited.clear();
-            long known = cluster.node(0).report(group).peers().get(peer);
-            while (cluster.node(0).report(group).chosenUpTo() - known < lag) {
+            long known = LocalReplica.of(cluster.node(0), group).report().peers().get(peer);
+            while (LocalReplica.of(cluster.node(0), group).report().chosenUpTo() - known < lag) {
               assertEquals(Status.OK, client.group("g").propose(new byte[1]).join().status());
               VirtualBed.pass(Duration.ofMillis(10)); // The other member learns the value.
             }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  * Writes the input of {@link ReleasedCoordinationTest}: three nodes that stop while processes hold
  * locks, lead elections and have keys. {@code .ci/released-data} runs it with a released version.
  */
+@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedCoordinationWriter {
 
   static final String GROUP = "jobs";

@@ -2,6 +2,7 @@ package io.github.skywalker.spring;
 
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.coordination.Coordination;
@@ -46,7 +47,7 @@ record HealthReport(Status status, Map<String, ?> details) {
 
   private static boolean needsRestart(Node node, int group) {
     try {
-      return node.report(group).needsRestart();
+      return LocalReplica.of(node, group).report().needsRestart();
     } catch (NodeException hasLeft) {
       return true; // It does not keep the process alive.
     }

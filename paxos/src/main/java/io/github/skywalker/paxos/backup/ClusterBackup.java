@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
@@ -117,12 +118,13 @@ public final class ClusterBackup {
    * Takes a checkpoint of a group that contains everything that was acknowledged before the call.
    *
    * @return the instance of the checkpoint; 0 if the group has not executed anything. The future
-   *     fails like {@link Node#readBarrier} and {@link
+   *     fails like {@link LocalReplica#readBarrier} and {@link
    *     io.github.skywalker.api.NodeControl#checkpoint}.
    */
   public static CompletableFuture<Long> checkpoint(Node node, int group) {
-    return node.readBarrier(group, ReadConsistency.LINEARIZABLE)
-        .thenApply(applied -> applied > 0 || node.report(group).chosenUpTo() > 0)
+    return LocalReplica.of(node, group)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .thenApply(applied -> applied > 0 || LocalReplica.of(node, group).report().chosenUpTo() > 0)
         .exceptionallyCompose( // A group that waits at a command offers its log: Rule K6.
             failure ->
                 ControlResult.ofFailure(failure).status() == Status.HALTED

@@ -230,7 +230,7 @@ public final class ProposalCheck {
     return refusal != null ? refusal : takePlace(bytes);
   }
 
-  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  /** See {@link io.github.skywalker.api.LocalReplica#hasRoom}. */
   boolean hasRoom() {
     int waiting = pending.taken();
     return !hasManyUnexecuted(facts.viewForUsers())

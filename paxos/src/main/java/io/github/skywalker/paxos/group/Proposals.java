@@ -127,7 +127,7 @@ public final class Proposals {
     this.wakeLoop = wakeLoop;
   }
 
-  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  /** See {@link io.github.skywalker.api.LocalReplica#hasRoom}. */
   public boolean hasRoom() {
     return check.hasRoom();
   }
@@ -146,7 +146,7 @@ public final class Proposals {
     }
   }
 
-  /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
+  /** See {@link io.github.skywalker.api.LocalReplica#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom() {
     CompletableFuture<Void> room = callbacks.newFuture();
     waiters().add(room);

@@ -82,12 +82,12 @@ public final class RoutedCalls {
     shards.ordered().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
   }
 
-  /** See {@link io.github.skywalker.api.Node#hasRoom}. */
+  /** See {@link io.github.skywalker.api.LocalReplica#hasRoom}. */
   public boolean hasRoom(int group) {
     return shards.ordered().hasRoom(GroupKey.of(group));
   }
 
-  /** See {@link io.github.skywalker.api.Node#awaitRoom}. */
+  /** See {@link io.github.skywalker.api.LocalReplica#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom(int group) {
     return shards.ordered().awaitRoom(GroupKey.of(group));
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -95,7 +96,7 @@ final class Effects {
       problem.groups().forEach(group -> problems.put(group, problem.reason()));
     }
     List<Row> rows = new ArrayList<>();
-    for (GroupReport report : ofEachGroup(node, node::report)) {
+    for (GroupReport report : ofEachGroup(node, its -> LocalReplica.of(node, its).report())) {
       int group = report.group();
       Row row = new Row().with("group", group);
       report.master().ifPresent(master -> row.with("master", master.member().nodeId()));
@@ -109,7 +110,7 @@ final class Effects {
   }
 
   static Row progress(Node node, int group) {
-    GroupReport report = node.report(group);
+    GroupReport report = LocalReplica.of(node, group).report();
     Row row =
         new Row()
             .with("group", group)
@@ -139,7 +140,7 @@ final class Effects {
 
   static List<Row> fetches(Node node) {
     List<Row> rows = new ArrayList<>();
-    for (GroupReport report : ofEachGroup(node, node::report)) {
+    for (GroupReport report : ofEachGroup(node, its -> LocalReplica.of(node, its).report())) {
       report
           .fetching()
           .ifPresent(
@@ -163,7 +164,8 @@ final class Effects {
 
   static Row master(Node node, int group) {
     Row row = new Row().with("group", group);
-    node.master(group)
+    LocalReplica.of(node, group)
+        .master()
         .ifPresent(
             master ->
                 row.with("master", master.member().nodeId())
@@ -174,7 +176,8 @@ final class Effects {
 
   static List<Row> members(Node node) {
     IntPredicate isWitness = Witnesses.knownTo(node);
-    return ofEachGroup(node, group -> members(group, node.cluster(group), isWitness));
+    return ofEachGroup(
+        node, group -> members(group, LocalReplica.of(node, group).cluster(), isWitness));
   }
 
   private static Row members(int group, Cluster cluster, IntPredicate isWitness) {
@@ -248,7 +251,7 @@ final class Effects {
     // The node refuses a managed group itself, with other advice.
     if (CatalogEffects.group(node, group).isEmpty()
         && node.groups().contains(group)
-        && node.membership(group).contains(self)) {
+        && LocalReplica.of(node, group).membership().contains(self)) {
       return CompletableFuture.completedFuture(
           ControlResult.of(
               Status.CONFLICT,
@@ -279,7 +282,7 @@ final class Effects {
   }
 
   private static List<Member> fullMembers(Node node, Row group, IntPredicate isWitness) {
-    return node.membership((int) group.number("group")).members().stream()
+    return LocalReplica.of(node, (int) group.number("group")).membership().members().stream()
         .filter(member -> !isWitness.test(member.nodeId()))
         .toList();
   }

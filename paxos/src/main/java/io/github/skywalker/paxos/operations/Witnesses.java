@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.operations;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -49,7 +50,8 @@ final class Witnesses {
     Stream<Integer> members =
         managed.isPresent()
             ? managed.get().replicas().stream().map(Layout.Replica::nodeId)
-            : Effects.ofEachGroup(witness, witness::membership).stream()
+            : Effects.ofEachGroup(witness, its -> LocalReplica.of(witness, its).membership())
+                .stream()
                 .map(Membership::members)
                 .flatMap(all -> all.stream().map(Member::nodeId));
     IntPredicate isWitness = knownTo(witness);

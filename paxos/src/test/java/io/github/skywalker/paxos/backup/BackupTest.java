@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeOptions;
@@ -111,7 +112,7 @@ final class BackupTest {
 
       cluster.follow(1); // An id of the former cluster, with an empty directory.
       Member joined = cluster.node(1).self();
-      await(() -> cluster.node(1).report(0).appliedUpTo() > 0);
+      await(() -> LocalReplica.of(cluster.node(1), 0).report().appliedUpTo() > 0);
       assertEquals(
           Status.OK,
           cluster
@@ -121,7 +122,7 @@ final class BackupTest {
               .get(30, TimeUnit.SECONDS)
               .get(0)
               .status());
-      await(() -> cluster.node(1).membership(0).contains(1));
+      await(() -> LocalReplica.of(cluster.node(1), 0).membership().contains(1));
       assertEquals(Status.OK, cluster.propose(1, 0, "by the new member").status());
       List<String> expected = new ArrayList<>(saved);
       expected.add("by the new member");
@@ -144,7 +145,7 @@ final class BackupTest {
       }
       cluster.start(1);
       assertEquals(saved, cluster.executed(1, 0));
-      String ballot = cluster.node(1).report(0).promised();
+      String ballot = LocalReplica.of(cluster.node(1), 0).report().promised();
       assertTrue(ballot.endsWith("@1.4"), ballot); // The highest boot count was 3.
     }
   }
@@ -181,7 +182,7 @@ final class BackupTest {
         cluster.create(restore, 1);
       }
       cluster.start(1, 2);
-      await(() -> cluster.node(2).report(0).phase() == Phase.HALTED);
+      await(() -> LocalReplica.of(cluster.node(2), 0).report().phase() == Phase.HALTED);
     }
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster;
@@ -80,8 +81,8 @@ final class ForkTest {
       propose(cluster, 3, "other", 8);
       ofNode3 = List.copyOf(cluster.machine(3).executed);
       Node returned = cluster.start(1, stored);
-      await(() -> returned.report(0).phase() == Phase.HALTED);
-      String reason = returned.report(0).haltReason().orElseThrow();
+      await(() -> LocalReplica.of(returned, 0).report().phase() == Phase.HALTED);
+      String reason = LocalReplica.of(returned, 0).report().haltReason().orElseThrow();
       assertTrue(reason.contains("has executed other values"), reason);
       assertTrue(reason.contains("no node can be replaced: stop all nodes"), reason);
       await(() -> cluster.node(3).health().toString().contains("has halted"));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -190,7 +191,7 @@ class GroupImportTest extends ImportFixture {
       assertEquals(Status.CANCELLED, refused.status());
       assertNamesImport(refused.detail());
       assertQueriesNameImport(node, id);
-      assertEquals(0, node.report(id).chosenUpTo());
+      assertEquals(0, LocalReplica.of(node, id).report().chosenUpTo());
       assertEquals(3, stagedStates().size());
       cluster.runningNodes().forEach(each -> assertTrue(each.health().isReady()));
 
@@ -219,7 +220,7 @@ class GroupImportTest extends ImportFixture {
     assertQueriesNameImport(node, 0);
     assertTrue(node.health().toString().contains("import-group"), node.health().toString());
     assertFalse(node.propose(0, new byte[1]).join().status() == Status.OK);
-    assertEquals(0, node.report(0).chosenUpTo());
+    assertEquals(0, LocalReplica.of(node, 0).report().chosenUpTo());
 
     Path state = largeState("export", "1000");
     GroupImport.of(node, state).createStaticGroup(0);

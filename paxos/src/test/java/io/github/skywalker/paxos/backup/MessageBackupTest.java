@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.LostMessages.Range;
 import io.github.skywalker.api.LostMessages.Side;
@@ -313,7 +314,9 @@ final class MessageBackupTest {
                 () -> {
                   exchange(node, "failing", "target", "first");
                   var unused = node.propose(failing, bytes("fail"));
-                  Wait.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
+                  Wait.seconds(30)
+                      .until(
+                          () -> LocalReplica.of(node, failing).report().haltReason().isPresent());
                 }));
     assertEquals(List.of("first"), texts(node, "target", "got"));
   }
@@ -381,7 +384,11 @@ final class MessageBackupTest {
           Wait.seconds(300).until(() -> TestBed.current().clock().nanos() > expiry);
           long newer = node.control().local().checkpoint(id).join();
           Wait.seconds(30)
-              .until(() -> node.report(id).chosenUpTo() - node.report(id).logInstances() >= newer);
+              .until(
+                  () ->
+                      LocalReplica.of(node, id).report().chosenUpTo()
+                              - LocalReplica.of(node, id).report().logInstances()
+                          >= newer);
           tell(node, "a", "flow b");
         };
     backUpAndRestore(source);
@@ -432,7 +439,7 @@ final class MessageBackupTest {
     int failing = create("b", 1);
     exchange(node, "a", "b", "first");
     var unused = node.propose(failing, bytes("fail"));
-    Wait.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
+    Wait.seconds(30).until(() -> LocalReplica.of(node, failing).report().haltReason().isPresent());
     tell(node, "a", "send b offered");
     catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join();
     catalog().deleteGroup("b").join();
@@ -478,7 +485,9 @@ final class MessageBackupTest {
       cluster.catalog(member).holdMessages(1, Catalog.MAX_HOLD_TIME).join();
     }
     tell(node, "r", "send p waiting");
-    cluster.node(members.get(0)).readBarrier(former, ReadConsistency.LINEARIZABLE).join();
+    LocalReplica.of(cluster.node(members.get(0)), former)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .join();
     cluster.stop(members.get(0));
     catalog().holdMessages(1, Duration.ZERO).join();
     exchange(node, "r", "p", "lost-1");

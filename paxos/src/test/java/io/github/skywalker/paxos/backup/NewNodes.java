@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -108,7 +109,9 @@ final class NewNodes implements AutoCloseable {
 
   /** Returns the values that a node has executed, after it has applied all acknowledged ones. */
   List<String> executed(int id, int group) throws Exception {
-    node(id).readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+    LocalReplica.of(node(id), group)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
+        .get(30, TimeUnit.SECONDS);
     return List.copyOf(machines.get(id + "/" + group).executed);
   }
 

@@ -12,6 +12,7 @@ import io.github.skywalker.api.FailedCommand.State;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -136,7 +137,10 @@ final class SkippedCommandTest {
     for (int place : places) {
       Node node = cluster.node(place);
       Wait.seconds(45)
-          .until(() -> node.groups().contains(group) && node.report(group).haltReason().isEmpty());
+          .until(
+              () ->
+                  node.groups().contains(group)
+                      && LocalReplica.of(node, group).report().haltReason().isEmpty());
       awaitValues(node, ReadConsistency.LOCAL, expected);
     }
   }
@@ -238,7 +242,8 @@ final class SkippedCommandTest {
     cluster.awaitSettled(0, layout -> true);
     failOnTwoMembers();
     cluster.node(2).control().local().checkpoint(group).join();
-    Wait.slowly(45, "the cleaning").until(() -> cluster.node(2).report(group).logInstances() == 0);
+    Wait.slowly(45, "the cleaning")
+        .until(() -> LocalReplica.of(cluster.node(2), group).report().logInstances() == 0);
     int absent = cluster.id(2);
     cluster.stop(2);
     cluster.worlds.clear();

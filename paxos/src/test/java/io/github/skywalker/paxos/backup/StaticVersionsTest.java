@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -340,7 +341,7 @@ final class StaticVersionsTest {
             .control()
             .changeMembership(
                 0,
-                node(1).membership(0).version(),
+                LocalReplica.of(node(1), 0).membership().version(),
                 List.of(new MembershipChange.Replace(3, member(4))))
             .join();
     assertEquals(Status.CONFLICT, single.status(), single.detail());

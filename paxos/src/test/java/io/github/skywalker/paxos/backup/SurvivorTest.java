@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
@@ -68,7 +69,7 @@ final class SurvivorTest {
     await(
         () -> {
           for (int node = 1; node <= 3; node++) {
-            master[0] = cluster.node(node).isMaster(0) ? node : master[0];
+            master[0] = LocalReplica.of(cluster.node(node), 0).isMaster() ? node : master[0];
           }
           return master[0] > 0;
         });
@@ -86,17 +87,17 @@ final class SurvivorTest {
       propose(former, "before", 10);
       former.node(3).control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
       propose(former, "behind", 10);
-      long version = former.node(2).master(0).orElseThrow().version();
+      long version = LocalReplica.of(former.node(2), 0).master().orElseThrow().version();
       await(
           () ->
               former.node(master(former)).control().local().retireMaster(0).join().status()
                   == Status.OK);
-      await(() -> former.node(2).master(0).orElseThrow().version() > version);
+      await(() -> LocalReplica.of(former.node(2), 0).master().orElseThrow().version() > version);
       ProposeOptions old = ProposeOptions.DEFAULT.withMasterVersion(version);
       assertEquals(Status.CONFLICT, propose(former, "relied on a former mastership", old));
       Status status = Status.CONFLICT;
       while (status == Status.CONFLICT) { // Until no other mastership follows.
-        long present = former.node(2).master(0).orElseThrow().version();
+        long present = LocalReplica.of(former.node(2), 0).master().orElseThrow().version();
         status =
             propose(
                 former,
@@ -132,7 +133,7 @@ final class SurvivorTest {
     Membership founding;
     try (TestCluster former = new TestCluster(directory, 1, 1).startFounders()) {
       assertEquals(Status.OK, former.propose(1, "chosen").status());
-      founding = former.node(1).membership(0);
+      founding = LocalReplica.of(former.node(1), 0).membership();
     }
     Restore.Group before;
     try (Restore restore = Restore.fromSurvivors(List.of(dataOf(1)))) {
@@ -164,7 +165,7 @@ final class SurvivorTest {
       for (int node = 1; node <= 3; node++) {
         former.catchUp(node);
       }
-      founding = former.node(1).membership(0);
+      founding = LocalReplica.of(former.node(1), 0).membership();
     }
     long last;
     try (Restore restore = Restore.fromSurvivors(List.of(dataOf(2), dataOf(3)))) {

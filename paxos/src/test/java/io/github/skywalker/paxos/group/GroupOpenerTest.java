@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.TestCluster;
@@ -68,7 +69,7 @@ final class GroupOpenerTest {
       for (int i = 1; i <= PROPOSALS; i++) {
         assertEquals(Status.OK, cluster.propose(1, "v" + i).status());
       }
-      long last = cluster.node(1).report(0).chosenUpTo();
+      long last = LocalReplica.of(cluster.node(1), 0).report().chosenUpTo();
       cluster.stop(1);
       assertEquals(List.of(), logged(), "a short replay logs nothing");
 

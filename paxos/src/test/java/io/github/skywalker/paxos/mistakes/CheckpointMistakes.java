@@ -9,6 +9,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineSupplier;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateDigest;
@@ -140,7 +141,7 @@ final class CheckpointMistakes {
       var unused = service.commandsAt(place);
       var taken = service.node(place).control().local().checkpoint(service.id());
       reason = assertThrows(CompletionException.class, taken::join).toString();
-      GroupReport report = service.node(place).report(service.id());
+      GroupReport report = LocalReplica.of(service.node(place), service.id()).report();
       assertEquals(report.chosenUpTo(), report.logInstances(), "the log is kept");
     }
     return reason;
@@ -336,7 +337,8 @@ final class CheckpointMistakes {
               service.start(2, eager(Appending::new));
               service.awaitReady();
               unused = service.commandsAt(2);
-              assertTrue(service.node(2).report(service.id()).checkpointInstance() > 0);
+              assertTrue(
+                  LocalReplica.of(service.node(2), service.id()).report().checkpointInstance() > 0);
             }),
         Mistake.harmless(
             "an untried checkpoint is unreadable, and the whole log is there",
@@ -351,7 +353,7 @@ final class CheckpointMistakes {
               checkpoint(
                   checkpoint(service.start(withoutFactory(() -> new Zipped(5), 0)).write(3))
                       .write(3));
-              GroupReport report = service.node(0).report(service.id());
+              GroupReport report = LocalReplica.of(service.node(0), service.id()).report();
               assertTrue(report.logInstances() < report.chosenUpTo());
               service.restartAll(place -> eager(() -> new Zipped(1000)));
               assertReplaced(service);
@@ -370,7 +372,8 @@ final class CheckpointMistakes {
             service -> {
               checkpoint(
                   checkpoint(service.start(withoutFactory(Notes::new, 0)).write(3)).write(3));
-              long newest = service.node(0).report(service.id()).checkpointInstance();
+              long newest =
+                  LocalReplica.of(service.node(0), service.id()).report().checkpointInstance();
               service.restartAll(place -> eager(() -> new Zipped(1000)));
               VirtualBed.pass(Duration.ofSeconds(10));
               assertTrue(Files.exists(directoryOf(service, 0).resolve("checkpoint-" + newest)));

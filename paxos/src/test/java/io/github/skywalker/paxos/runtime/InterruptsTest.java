@@ -7,6 +7,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -77,13 +78,13 @@ final class InterruptsTest {
             node.control()
                 .changeMembership(
                     GROUP,
-                    node.membership(GROUP).version(),
+                    LocalReplica.of(node, GROUP).membership().version(),
                     List.of(new MembershipChange.Replace(1, self)),
                     true)
                 .get(60, TimeUnit.SECONDS);
         assertEquals(Status.OK, changed.status(), changed::toString);
         assertEquals(Status.OK, propose(node).status());
-        assertEquals(Optional.empty(), node.report(GROUP).haltReason());
+        assertEquals(Optional.empty(), LocalReplica.of(node, GROUP).report().haltReason());
       }
     }
     assertEquals(Set.of(), disturbed);

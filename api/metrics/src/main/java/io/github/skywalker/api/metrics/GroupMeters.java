@@ -1,6 +1,7 @@
 package io.github.skywalker.api.metrics;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.micrometer.core.instrument.Meter;
@@ -65,7 +66,7 @@ final class GroupMeters {
 
   private static double read(Node node, int group, ToDoubleFunction<GroupReport> value) {
     try {
-      return value.applyAsDouble(node.report(group));
+      return value.applyAsDouble(LocalReplica.of(node, group).report());
     } catch (NodeException notOpen) {
       return Double.NaN;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -171,7 +172,8 @@ final class NodeMetricsTest {
     nodes.machine(1).hold();
     CompletableFuture<ProposeResult> proposal = node.propose(0, new byte[1000]);
     await(() -> total("skywalker_applying_lag_instances") > 0);
-    CompletableFuture<Long> read = node.readBarrier(0, ReadConsistency.LINEARIZABLE);
+    CompletableFuture<Long> read =
+        LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE);
 
     await(() -> total("skywalker_applying_lag_max_instances") > 0);
     await(() -> read("skywalker_queue_requests{queue=\"proposals\"}") == 1);

@@ -3,6 +3,7 @@ package io.github.skywalker.api.metrics;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineScope;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -155,9 +156,9 @@ final class TestNodes implements AutoCloseable {
     for (Node node : nodes.values()) {
       node.ready().get(30, TimeUnit.SECONDS);
     }
-    await(() -> nodes.values().stream().anyMatch(node -> node.isMaster(0)));
+    await(() -> nodes.values().stream().anyMatch(node -> LocalReplica.of(node, 0).isMaster()));
     for (Map.Entry<Integer, Node> node : nodes.entrySet()) {
-      if (node.getValue().isMaster(0)) {
+      if (LocalReplica.of(node.getValue(), 0).isMaster()) {
         return node.getKey();
       }
     }

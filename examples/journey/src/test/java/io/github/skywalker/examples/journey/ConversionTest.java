@@ -8,6 +8,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -159,7 +160,7 @@ class ConversionTest {
             "the removal",
             () -> {
               client.call("JOURNEY REMOVE 3");
-              return !servers.node(1).membership(0).contains(3);
+              return !LocalReplica.of(servers.node(1), 0).membership().contains(3);
             });
       }
       List<Address> remaining = List.of(servers.address(1), servers.address(2));
@@ -176,7 +177,9 @@ class ConversionTest {
     try (ConvertedServers servers = new ConvertedServers(directory, 1, 2)) {
       startWithKeys(servers, 1, 1);
       servers.startAsFollower(2, 1);
-      Conditions.await("the follower", () -> !servers.node(1).cluster(0).followers().isEmpty());
+      Conditions.await(
+          "the follower",
+          () -> !LocalReplica.of(servers.node(1), 0).cluster().followers().isEmpty());
       Conditions.await("its format", () -> servers.node(2).formats().enabled() >= 4);
       assertHoldsAllKeys(servers, 2);
 

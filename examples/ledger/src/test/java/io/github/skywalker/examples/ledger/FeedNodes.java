@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
  * Managed nodes with one group, whose machine has a feed and stores its state in RocksDB. This
  * class also runs with the jar of version 0.4.0, so it uses only the API of that version.
  */
+@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class FeedNodes implements AutoCloseable {
   static final String GROUP = "tenant";
   static final String CONSUMER = "search";

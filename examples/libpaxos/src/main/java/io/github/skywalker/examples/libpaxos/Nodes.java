@@ -3,6 +3,7 @@ package io.github.skywalker.examples.libpaxos;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -98,7 +99,8 @@ final class Nodes {
     while (!deliveries.printing.get() && !deliveries.failure.isDone()) {
       try {
         // The read runs after all values that were chosen before it.
-        node.read(GROUP, ReadConsistency.LINEARIZABLE, () -> deliveries.printing.getAndSet(true))
+        LocalReplica.of(node, GROUP)
+            .read(ReadConsistency.LINEARIZABLE, () -> deliveries.printing.getAndSet(true))
             .get();
       } catch (ExecutionException unavailable) {
         log.info("Waiting for a majority of the acceptors.");

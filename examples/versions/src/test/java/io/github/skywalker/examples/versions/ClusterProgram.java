@@ -3,6 +3,7 @@ package io.github.skywalker.examples.versions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -75,7 +76,9 @@ final class ClusterProgram {
         expected.add(text);
       }
       for (int i = 0; i < NODES; i++) {
-        nodes.get(i).readBarrier(0, ReadConsistency.LINEARIZABLE).get(1, TimeUnit.MINUTES);
+        LocalReplica.of(nodes.get(i), 0)
+            .readBarrier(ReadConsistency.LINEARIZABLE)
+            .get(1, TimeUnit.MINUTES);
         check(expected.equals(executed.get(i)), "node " + (i + 1) + " has " + executed.get(i));
       }
     } finally {

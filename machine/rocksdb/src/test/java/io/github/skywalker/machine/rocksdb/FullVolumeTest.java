@@ -8,6 +8,7 @@ import com.google.common.io.Closer;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -325,9 +326,9 @@ class FullVolumeTest {
 
     Await.slowly(60, "a repair in place")
         .until(() -> nodes.get(2).statistics().repairs().begun().get(RepairCause.NO_ROOM) > 0);
-    long last = nodes.get(0).report(0).chosenUpTo();
+    long last = LocalReplica.of(nodes.get(0), 0).report().chosenUpTo();
     Await.slowly(90, "the return of the member")
-        .until(() -> nodes.get(2).report(0).appliedUpTo() >= last);
+        .until(() -> LocalReplica.of(nodes.get(2), 0).report().appliedUpTo() >= last);
     awaitHealth();
     assertEquals("absent", ask(nodes.get(2), 14));
     assertEquals("present", ask(nodes.get(2), 15));

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -129,7 +130,7 @@ final class HealingProcess {
       case "id" -> node.self().nodeId();
       case "nodes" -> node.control().catalog().layout().nodes().size();
       case "create" -> node.control().catalog().createGroup(TYPE, TYPE, 3).join();
-      case "state" -> node.report(group).state();
+      case "state" -> LocalReplica.of(node, group).report().state();
       case "ready" -> node.health().isReady();
       case "repairs" -> node.statistics().repairs().begun();
       case "checkpoint" -> node.control().local().checkpoint(group).join();

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -162,7 +163,7 @@ final class ImportMeasurement implements AutoCloseable {
         .onProgress(progress -> phases.enter(progress.stage().name().toLowerCase(Locale.ROOT)))
         .createStaticGroup(0);
     phases.enter("first read");
-    nodes.get(0).readBarrier(0, ReadConsistency.LINEARIZABLE).get();
+    LocalReplica.of(nodes.get(0), 0).readBarrier(ReadConsistency.LINEARIZABLE).get();
     phases.enter("end");
     double seconds = report("builder, import and first read", start);
     check();
@@ -171,7 +172,8 @@ final class ImportMeasurement implements AutoCloseable {
 
   /** Returns the seconds from the first row until the master has acknowledged the last one. */
   private double byProposals(int rowsInProposal) throws Exception {
-    Node master = nodes.get(nodes.get(0).master(0).orElseThrow().member().nodeId() - 1);
+    Node master =
+        nodes.get(LocalReplica.of(nodes.get(0), 0).master().orElseThrow().member().nodeId() - 1);
     int places = Math.max(1, ROWS_IN_FLIGHT / rowsInProposal);
     Semaphore inFlight = new Semaphore(places);
     AtomicReference<@Nullable Object> failure = new AtomicReference<>();
@@ -179,8 +181,8 @@ final class ImportMeasurement implements AutoCloseable {
     long start = System.nanoTime();
     for (long i = 0; i < rows && failure.get() == null; i += rowsInProposal) {
       inFlight.acquire();
-      if (!master.hasRoom(0)) {
-        master.awaitRoom(0).get();
+      if (!LocalReplica.of(master, 0).hasRoom()) {
+        LocalReplica.of(master, 0).awaitRoom().get();
       }
       master.propose(
           0,
@@ -207,10 +209,15 @@ final class ImportMeasurement implements AutoCloseable {
   }
 
   private void check() throws Exception {
-    long chosen = nodes.stream().mapToLong(node -> node.report(0).chosenUpTo()).max().orElseThrow();
+    long chosen =
+        nodes.stream()
+            .mapToLong(node -> LocalReplica.of(node, 0).report().chosenUpTo())
+            .max()
+            .orElseThrow();
     for (Node node : nodes) {
       // After a long load, a member lags by more than the timeout of a read.
-      Await.slowly(600, "the last rows").until(() -> node.report(0).appliedUpTo() >= chosen);
+      Await.slowly(600, "the last rows")
+          .until(() -> LocalReplica.of(node, 0).report().appliedUpTo() >= chosen);
       node.ready().get();
       for (long i = rows - 1; i >= 0; i -= Math.max(1, rows / CHECKED_ROWS)) {
         byte[] row = rows(i, 1);

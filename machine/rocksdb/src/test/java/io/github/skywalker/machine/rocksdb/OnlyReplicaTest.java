@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -110,7 +111,7 @@ class OnlyReplicaTest {
 
       Await.slowly(30, "the rebuilt replica")
           .until(
-              () -> node.report(group),
+              () -> LocalReplica.of(node, group).report(),
               report -> report.state() == GroupReport.State.SERVING && node.health().isReady());
       assertEquals("victim", read(node, "victim"));
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.admin;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
@@ -41,7 +42,7 @@ record Probes(Node node) {
 
   private boolean needsRestart(int group) {
     try {
-      return node.report(group).needsRestart();
+      return LocalReplica.of(node, group).report().needsRestart();
     } catch (NodeException hasLeft) {
       return true; // It does not keep the process alive.
     }
@@ -97,7 +98,7 @@ record Probes(Node node) {
 
   private boolean runsInDispute(int group) {
     try {
-      GroupReport report = node.report(group);
+      GroupReport report = LocalReplica.of(node, group).report();
       return report.dispute().isPresent()
           && switch (report.state()) {
             case OPENING, SERVING, PAUSED, DISPUTED -> true;

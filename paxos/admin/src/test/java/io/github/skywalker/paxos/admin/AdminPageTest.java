@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -240,7 +241,9 @@ final class AdminPageTest {
     browser.run("agrees = true");
     submit("remove-member", "id", "3");
     browser.await(textOf("result") + ".startsWith('group  status')");
-    assertFalse(nodes.get(0).membership(0).contains(3), browser.run("return " + textOf("result")));
+    assertFalse(
+        LocalReplica.of(nodes.get(0), 0).membership().contains(3),
+        browser.run("return " + textOf("result")));
     picture("8-operations", 1280, 2600);
   }
 

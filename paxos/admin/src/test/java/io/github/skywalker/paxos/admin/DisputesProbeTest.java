@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -108,13 +109,14 @@ final class DisputesProbeTest {
           .until(
               () -> {
                 first.propose(GROUP, new byte[1]).join();
-                return first.report(GROUP).dispute().isPresent();
+                return LocalReplica.of(first, GROUP).report().dispute().isPresent();
               });
       assertEquals("1", disputes(server));
       assertTrue(get(server, "/health/disputes/../../metrics").startsWith("HTTP/1.1 421 "));
 
       first.propose(GROUP, new byte[0]).join();
-      Await.seconds(60).until(() -> first.report(GROUP).state() == GroupReport.State.WAITING);
+      Await.seconds(60)
+          .until(() -> LocalReplica.of(first, GROUP).report().state() == GroupReport.State.WAITING);
       assertEquals("0", disputes(server));
     }
   }

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.paxos.admin.AdminOptions;
@@ -151,7 +152,7 @@ public final class ServerLifetime {
     for (int group : groupsWithProblems(node.health())) {
       GroupReport report;
       try {
-        report = node.report(group);
+        report = LocalReplica.of(node, group).report();
       } catch (NodeException hasLeft) {
         continue; // The group is not open, or has moved to another node meanwhile.
       }

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -194,7 +195,7 @@ class MainTest {
     user = null;
     awaitSuccess("add-member " + members.get(1));
     awaitSuccess("remove-member 3 --yes");
-    assertEquals(members, List.copyOf(nodes.get(1).membership(0).members()));
+    assertEquals(members, List.copyOf(LocalReplica.of(nodes.get(1), 0).membership().members()));
     awaitSuccess("finalize --yes");
   }
 

@@ -12,6 +12,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StateMachine;
@@ -351,7 +352,8 @@ class ManagedCommandsTest {
             .orElseThrow();
     String address = successor.self().host() + ":" + successor.self().port();
     expect(0, "move-master " + far.name() + " " + address, "takes over group " + far.name());
-    assertEquals(other, successor.master(far.id()).orElseThrow().member().nodeId());
+    assertEquals(
+        other, LocalReplica.of(successor, far.id()).master().orElseThrow().member().nodeId());
     await(0, "checkpoint " + far.name(), "");
     assertEquals(
         List.of(String.valueOf(other)),
@@ -384,7 +386,8 @@ class ManagedCommandsTest {
       cluster.node(place).control().createGroup(options).get(30, TimeUnit.SECONDS);
     }
     await(0, "remove-member --yes " + cluster.id(4), "This concerns only the static groups");
-    assertTrue(cluster.node(0).membership(Catalog.GROUP).contains(cluster.id(4)));
+    assertTrue(
+        LocalReplica.of(cluster.node(0), Catalog.GROUP).membership().contains(cluster.id(4)));
     expect(0, "adopt-group 7 old list", "Group 7 is managed");
     assertEquals(List.of("7"), column("placement old", "group"));
   }

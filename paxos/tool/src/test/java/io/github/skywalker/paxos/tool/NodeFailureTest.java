@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -63,7 +64,7 @@ class NodeFailureTest {
             .build();
     try (Node node = PaxosNode.start(options)) {
       assertNull(findFailure(node));
-      while (node.report(1).phase() != Phase.HALTED) {
+      while (LocalReplica.of(node, 1).report().phase() != Phase.HALTED) {
         var unused = node.propose(1, new byte[1]).join();
       }
       // The cluster has no format yet in which a replica can wait.
@@ -81,7 +82,7 @@ class NodeFailureTest {
     try (Node node = PaxosNode.start(options().group(group(0, faulty, self)).build())) {
       node.ready().join();
       var unused = node.propose(0, new byte[1]).join();
-      Await.seconds(30).until(() -> node.report(0).phase() == Phase.HALTED);
+      Await.seconds(30).until(() -> LocalReplica.of(node, 0).report().phase() == Phase.HALTED);
       assertNull(findFailure(node));
 
       FailedCommand failed = node.control().failedCommand(0).join();
@@ -147,7 +148,7 @@ class NodeFailureTest {
       try (Node node = PaxosNode.start(options)) {
         node.ready().join();
         Path filler = mount.fill(24 << 20);
-        while (node.report(0).haltReason().isEmpty()) {
+        while (LocalReplica.of(node, 0).report().haltReason().isEmpty()) {
           node.propose(0, new byte[100_000], result -> {});
           Thread.sleep(5);
           assertNull(findFailure(node));

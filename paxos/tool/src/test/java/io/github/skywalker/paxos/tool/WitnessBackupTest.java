@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -93,8 +94,9 @@ class WitnessBackupTest {
       former.node(2).control().local().checkpoint(0).join();
       former.stop(2);
       former.write(1, "missed");
-      long chosen = former.node(1).report(0).chosenUpTo();
-      Await.seconds(60).until(() -> former.node(3).report(0).appliedUpTo() >= chosen);
+      long chosen = LocalReplica.of(former.node(1), 0).report().chosenUpTo();
+      Await.seconds(60)
+          .until(() -> LocalReplica.of(former.node(3), 0).report().appliedUpTo() >= chosen);
       former.node(3).control().local().checkpoint(0).join(); // The newest one, without a state.
     }
     try (WitnessCluster cluster = new WitnessCluster(directory, "recovered", 3)) {
@@ -121,8 +123,8 @@ class WitnessBackupTest {
       former.awaitReady();
       former.stop(2);
       former.write(1, "missed");
-      long missed = former.node(1).report(0).chosenUpTo();
-      for (int i = 0; deletedUpTo(former.node(3).report(0)) < missed; i++) {
+      long missed = LocalReplica.of(former.node(1), 0).report().chosenUpTo();
+      for (int i = 0; deletedUpTo(LocalReplica.of(former.node(3), 0).report()) < missed; i++) {
         assertTrue(i < 1000);
         former.write(1, LARGE.repeat(4));
       }
@@ -228,15 +230,16 @@ class WitnessBackupTest {
       cluster.nodeOptions = node -> node.segmentBytes(1 << 20).maxLogBytes(8 << 20);
       cluster.startFirst(3).catalog(0).createGroup("shop", ManagedCluster.TYPE, 3).join();
       int group = write(cluster, "kept");
-      long kept = cluster.node(0).report(group).chosenUpTo();
+      long kept = LocalReplica.of(cluster.node(0), group).report().chosenUpTo();
       Await.seconds(60).until(() -> cluster.node(1).groups().contains(group));
-      Await.seconds(60).until(() -> cluster.node(1).report(group).appliedUpTo() >= kept);
+      Await.seconds(60)
+          .until(() -> LocalReplica.of(cluster.node(1), group).report().appliedUpTo() >= kept);
       cluster.stop(1);
       write(cluster, "lost");
-      long missed = cluster.node(0).report(group).chosenUpTo();
+      long missed = LocalReplica.of(cluster.node(0), group).report().chosenUpTo();
       Node witness = cluster.node(WITNESS_PLACE);
       Await.seconds(60).until(() -> witness.groups().contains(group));
-      for (int i = 0; deletedUpTo(witness.report(group)) <= missed; i++) {
+      for (int i = 0; deletedUpTo(LocalReplica.of(witness, group).report()) <= missed; i++) {
         assertTrue(i < 1000);
         write(cluster, LARGE.repeat(4));
       }
@@ -272,7 +275,10 @@ class WitnessBackupTest {
     Await.seconds(60).until(() -> cluster.node(0).groups().contains(group));
     ProposeResult result = cluster.node(0).propose(group, value.getBytes(UTF_8)).join();
     assertEquals(Status.OK, result.status(), result::detail);
-    Await.seconds(60).until(() -> cluster.node(0).report(group).chosenUpTo() >= result.instance());
+    Await.seconds(60)
+        .until(
+            () ->
+                LocalReplica.of(cluster.node(0), group).report().chosenUpTo() >= result.instance());
     return group;
   }
 

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark.system;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -183,7 +184,8 @@ public final class LocalNode extends LoadedEndpoint {
   @Override
   public void read(int group, Done done) {
     var unused =
-        node.readBarrier(ids[group], consistency)
+        LocalReplica.of(node, ids[group])
+            .readBarrier(consistency)
             .whenComplete(
                 (instance, failed) -> {
                   digest(ids[group]); // Reads the state, as an application would.
@@ -194,7 +196,10 @@ public final class LocalNode extends LoadedEndpoint {
   @Override
   public List<Integer> ledGroups() throws IOException {
     findGroups();
-    return IntStream.range(0, groups).filter(group -> node.isMaster(ids[group])).boxed().toList();
+    return IntStream.range(0, groups)
+        .filter(group -> LocalReplica.of(node, ids[group]).isMaster())
+        .boxed()
+        .toList();
   }
 
   @Override
@@ -209,7 +214,7 @@ public final class LocalNode extends LoadedEndpoint {
     int formerId = nodeId(former);
     int count = 0;
     for (int group : ids) {
-      Optional<Master> master = node.master(group);
+      Optional<Master> master = LocalReplica.of(node, group).master();
       count += master.isEmpty() || master.get().member().nodeId() == formerId ? 1 : 0;
     }
     return count;

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.benchmark.system;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -137,7 +138,7 @@ public final class ManagedNodes implements AutoCloseable {
         () ->
             masters.addAll(
                 nodes.stream()
-                    .filter(node -> node.groups().contains(group) && node.isMaster(group))
+                    .filter(node -> node.replica(group).filter(LocalReplica::isMaster).isPresent())
                     .toList()));
     return masters.get(0);
   }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server;
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
@@ -64,13 +65,13 @@ final class ConversionStart {
         "run \"journey shell finalize-upgrade\" when all servers have this version");
     for (int group = 0; group < databases.size(); group++) {
       int id = group;
-      repeat(id, () -> node.readBarrier(id, ReadConsistency.LINEARIZABLE));
+      repeat(id, () -> LocalReplica.of(node, id).readBarrier(ReadConsistency.LINEARIZABLE));
     }
     require(
         databases.stream().allMatch(database -> database.distribution() == Distribution.SLOTS),
         "it does not use hash slots",
         "run \"journey reshard\"");
-    List<Member> members = List.copyOf(node.membership(0).members());
+    List<Member> members = List.copyOf(LocalReplica.of(node, 0).membership().members());
     checkMembers(members, join);
     for (int group = 0; group < databases.size(); group++) {
       int id = group;
@@ -87,7 +88,8 @@ final class ConversionStart {
 
   /** A replica with a feed begins at the newest checkpoint, and executes the log after it. */
   private void shortenReplay(int group) {
-    if (databases.get(group).executedUpTo() - node.report(group).checkpointInstance()
+    if (databases.get(group).executedUpTo()
+            - LocalReplica.of(node, group).report().checkpointInstance()
         > SHORT_REPLAY_INSTANCES) {
       try {
         node.control().local().checkpoint(group).join();
@@ -156,7 +158,7 @@ final class ConversionStart {
           step.get().get();
           return;
         } catch (ExecutionException failure) {
-          Optional<String> halt = node.report(group).haltReason();
+          Optional<String> halt = LocalReplica.of(node, group).report().haltReason();
           if (halt.isPresent()) {
             throw new IOException(
                 "The conversion cannot begin, because of group " + group + ": " + halt.get(),

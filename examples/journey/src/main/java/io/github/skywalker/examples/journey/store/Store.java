@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
@@ -61,10 +62,12 @@ public final class Store implements AutoCloseable {
     @Override
     public void proceed(List<CompletableFuture<Boolean>> results)
         throws ExecutionException, InterruptedException, IOException {
-      if (distribution() == Distribution.FORMAT_1 && hasFormat2() && node.isMaster(0)) {
+      if (distribution() == Distribution.FORMAT_1
+          && hasFormat2()
+          && LocalReplica.of(node, 0).isMaster()) {
         coordinator.upgrade();
       }
-      if (distribution() == Distribution.MOVING && node.isMaster(0)) {
+      if (distribution() == Distribution.MOVING && LocalReplica.of(node, 0).isMaster()) {
         coordinator.move();
         log.info("{}", progress());
       }
@@ -74,7 +77,7 @@ public final class Store implements AutoCloseable {
       }
       for (int group = 0; group < databases.size(); group++) {
         Keyspace.Summary summary = databases.get(group).summary();
-        if (summary.isConverting() && node.isMaster(group)) {
+        if (summary.isConverting() && LocalReplica.of(node, group).isMaster()) {
           results.add(
               upkeep
                   .propose(group, Maintenance.of(Maintenance.CONVERT))
@@ -83,7 +86,7 @@ public final class Store implements AutoCloseable {
         if (summary.limits() == DataLimits.FORMAT_2
             && summary.distribution() != Distribution.FORMAT_1
             && hasFormat3()
-            && node.isMaster(group)) {
+            && LocalReplica.of(node, group).isMaster()) {
           // Any value switches the group to format 3, so that reads and checkpoints use it too.
           results.add(
               upkeep.propose(group, Maintenance.of(Maintenance.EXPIRE)).thenApply(after -> false));
@@ -113,7 +116,7 @@ public final class Store implements AutoCloseable {
         new Upkeep(
             node,
             hosted,
-            node::isMaster,
+            its -> LocalReplica.of(node, its).isMaster(),
             group -> "group " + group,
             new Upgrades(),
             this::scriptBytes);
@@ -236,7 +239,7 @@ public final class Store implements AutoCloseable {
       started.complete(null);
       return;
     }
-    int reached = hasFormat2() ? 2 : node.master(0).isPresent() ? 1 : 0;
+    int reached = hasFormat2() ? 2 : LocalReplica.of(node, 0).master().isPresent() ? 1 : 0;
     if (reached > stage) {
       stage = reached;
       CompletableFuture<Void> earlier = started;

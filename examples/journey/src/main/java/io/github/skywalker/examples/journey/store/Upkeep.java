@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
@@ -167,7 +168,8 @@ public final class Upkeep implements AutoCloseable {
   private void reportFailure(int group, Database database) {
     if (!database.isUsable()) {
       var unused =
-          node.read(group, ReadConsistency.LOCAL, Executors.callable(database::requireUsable));
+          LocalReplica.of(node, group)
+              .read(ReadConsistency.LOCAL, Executors.callable(database::requireUsable));
     }
   }
 

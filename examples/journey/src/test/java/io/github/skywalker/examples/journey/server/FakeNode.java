@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
  * A fake node that executes each proposal at once, with the state machine of the group. While it is
  * on hold, proposals and read barriers wait in their order.
  */
+@SuppressWarnings("deprecation") // LocalReplica calls the methods with the id of a group.
 public final class FakeNode implements Node {
 
   private final Member self;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -146,7 +147,8 @@ class JoinedClientsTest {
 
   private boolean isMaster(int server) {
     Node node = servers.node(server);
-    return node.groups().stream().anyMatch(group -> group != Catalog.GROUP && node.isMaster(group));
+    return node.groups().stream()
+        .anyMatch(group -> group != Catalog.GROUP && LocalReplica.of(node, group).isMaster());
   }
 
   private void countsTheCommandsOfItsOwnClients(int server) throws Exception {

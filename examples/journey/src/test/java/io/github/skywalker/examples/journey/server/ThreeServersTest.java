@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.script.Script;
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
@@ -56,7 +57,7 @@ class ThreeServersTest {
           });
     }
     Conditions.await("the end of the election", this::isSettled);
-    int id = servers.get(0).node().master(0).orElseThrow().member().nodeId();
+    int id = LocalReplica.of(servers.get(0).node(), 0).master().orElseThrow().member().nodeId();
     master = servers.get(id - 1);
     replica = servers.get(id % 3);
     third = servers.get((id + 1) % 3);
@@ -64,7 +65,8 @@ class ThreeServersTest {
 
   /** Returns whether all servers know the same master, and no other server contends. */
   private boolean isSettled() {
-    List<GroupReport> reports = servers.stream().map(server -> server.node().report(0)).toList();
+    List<GroupReport> reports =
+        servers.stream().map(server -> LocalReplica.of(server.node(), 0).report()).toList();
     return reports.stream().map(GroupReport::master).distinct().count() == 1
         && reports.stream().anyMatch(GroupReport::isMaster)
         && reports.stream().noneMatch(report -> report.phase() == GroupReport.Phase.PREPARING);

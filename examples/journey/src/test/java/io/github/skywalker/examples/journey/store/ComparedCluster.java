@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.server.Conditions;
@@ -105,7 +106,9 @@ final class ComparedCluster implements AutoCloseable {
     if (groups.isEmpty()) {
       return Role.WITHOUT_REPLICA;
     }
-    return groups.stream().anyMatch(servers.node(server)::isMaster) ? Role.MASTER : Role.MEMBER;
+    return groups.stream().anyMatch(id -> LocalReplica.of(servers.node(server), id).isMaster())
+        ? Role.MASTER
+        : Role.MEMBER;
   }
 
   void assertNoErrorIsLogged() {

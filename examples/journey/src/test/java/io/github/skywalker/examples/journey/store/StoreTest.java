@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.journey.server.Server;
@@ -87,7 +88,7 @@ class StoreTest {
     start(3);
     await(3, "[node=", "journey", "finalize");
     await(3, "" + KEYS, "dbsize");
-    int master = servers.get(3).node().master(0).orElseThrow().member().nodeId();
+    int master = LocalReplica.of(servers.get(3).node(), 0).master().orElseThrow().member().nodeId();
     int other = master % 3 + 1;
 
     await(master, "Moving", "journey", "reshard");
@@ -123,7 +124,7 @@ class StoreTest {
     start(3);
     await(3, "v", "get", "k");
     Node third = servers.get(3).node();
-    while (!third.groups().stream().allMatch(third::isMaster)) {
+    while (!third.groups().stream().allMatch(its -> LocalReplica.of(third, its).isMaster())) {
       Thread.sleep(10);
     }
   }

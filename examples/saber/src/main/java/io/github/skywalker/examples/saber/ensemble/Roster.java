@@ -4,6 +4,7 @@ import static java.util.function.Predicate.not;
 
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -65,7 +66,7 @@ public final class Roster {
         node.self().nodeId(),
         0,
         settings.members(),
-        List.copyOf(node.membership(group).members()),
+        List.copyOf(LocalReplica.of(node, group).membership().members()),
         identity.founderTokens(),
         admitted,
         identity.hasNewFile());
@@ -81,7 +82,7 @@ public final class Roster {
     identity.oldObservers().review(reader);
     standing.review(reader);
     boolean isReady = node.health().isReady();
-    Cluster cluster = node.cluster(group);
+    Cluster cluster = LocalReplica.of(node, group).cluster();
     Membership present = cluster.membership();
     if (!isReady || present.members().isEmpty()) {
       return;
@@ -100,7 +101,7 @@ public final class Roster {
     ControlResult result =
         node.control().changeMembership(group, present.version(), plan.changes()).get();
     if (result.status() == Status.OK) {
-      report("The members are now " + node.membership(group).members());
+      report("The members are now " + LocalReplica.of(node, group).membership().members());
     } else if (result.status() != Status.CONFLICT) {
       report("The members cannot be changed yet: " + result.detail());
     }

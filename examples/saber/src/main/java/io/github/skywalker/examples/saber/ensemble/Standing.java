@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.saber.ensemble;
 
 import com.google.common.base.Stopwatch;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -55,7 +56,7 @@ final class Standing {
   /** Returns why a rolling restart must not continue; empty if it may. Thread: any. */
   Optional<String> obstacle() {
     boolean isReady = node.health().isReady();
-    Membership present = node.membership(group);
+    Membership present = LocalReplica.of(node, group).membership();
     if (present.contains(node.self().nodeId())) {
       if (isReady) { // Before that, the membership can be an old one.
         wasMember = true;
@@ -116,7 +117,7 @@ final class Standing {
   /** Asks the other servers for the cause of an obstacle, and logs a state that lasts. */
   void review(CardReader reader) throws InterruptedException {
     boolean isReady = node.health().isReady();
-    Membership present = node.membership(group);
+    Membership present = LocalReplica.of(node, group).membership();
     boolean isMember = present.contains(node.self().nodeId());
     Optional<Member> former = formerNode(present);
     isDuplicate =

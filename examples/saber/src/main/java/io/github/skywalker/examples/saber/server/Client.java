@@ -190,8 +190,8 @@ final class Client implements LocalClients.Receiver {
         await(
             request,
             server
-                .node()
-                .readBarrier(Shared.GROUP, ReadConsistency.LINEARIZABLE)
+                .replica()
+                .readBarrier(ReadConsistency.LINEARIZABLE)
                 .thenApply(instance -> Code.OK));
       } else {
         dispatch(request, Math.min(inputBytes - taken, TURN_BYTES));

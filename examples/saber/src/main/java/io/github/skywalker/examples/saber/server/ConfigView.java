@@ -17,7 +17,7 @@ final class ConfigView {
   static Znode of(Znode replicated, Shared server) {
     Settings settings = server.settings();
     boolean isAlone =
-        settings.isStandalone() && server.node().membership(Shared.GROUP).members().size() == 1;
+        settings.isStandalone() && server.replica().membership().members().size() == 1;
     if (settings.reconfigEnabled() && !isAlone && replicated.dataLength() > 0) {
       return replicated;
     }

@@ -134,8 +134,8 @@ final class HttpCommands implements CommandPort.Commands {
 
   private Map<String, Object> leader() {
     Map<String, Object> values = new LinkedHashMap<>();
-    values.put("is_leader", server.node().isMaster(Shared.GROUP));
-    Optional<Member> master = server.node().master(Shared.GROUP).map(each -> each.member());
+    values.put("is_leader", server.replica().isMaster());
+    Optional<Member> master = server.replica().master().map(each -> each.member());
     values.put("leader_id", master.map(each -> ServerLine.idOf(each.nodeId())).orElse(-1));
     values.put("leader_ip", master.map(Member::host).orElse(""));
     return values;

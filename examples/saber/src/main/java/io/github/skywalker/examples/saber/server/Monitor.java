@@ -40,7 +40,7 @@ record Monitor(Shared server) {
   }
 
   String mode() {
-    Cluster cluster = server.node().cluster(Shared.GROUP);
+    Cluster cluster = server.replica().cluster();
     if (server.isReadOnly()) {
       return "read-only";
     } else if (!cluster.membership().contains(server.node().self().nodeId())) {
@@ -48,7 +48,7 @@ record Monitor(Shared server) {
     } else if (cluster.members().size() == 1 && cluster.followers().isEmpty()) {
       return "standalone";
     }
-    return server.node().isMaster(Shared.GROUP) ? "leader" : "follower";
+    return server.replica().isMaster() ? "leader" : "follower";
   }
 
   int outstanding() {
@@ -77,7 +77,7 @@ record Monitor(Shared server) {
     values.put("global_sessions", server.machine().sessions().size());
     values.put(
         "local_sessions", server.clients().all().stream().filter(Client::isReadOnly).count());
-    values.put("quorum_size", server.node().membership(Shared.GROUP).members().size());
+    values.put("quorum_size", server.replica().membership().members().size());
     if (mode.equals("leader")) {
       addLeaderValues(values);
     }
@@ -100,7 +100,7 @@ record Monitor(Shared server) {
 
   /** Every server that serves clients has a lease, and the node knows the connected observers. */
   private void addLeaderValues(Map<String, Object> values) {
-    Cluster cluster = server.node().cluster(Shared.GROUP);
+    Cluster cluster = server.replica().cluster();
     ClusterControl control = server.node().control();
     int observers =
         (int)

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.server;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -52,7 +53,8 @@ final class Proposer {
 
   /** Whether so many commands wait that each client may have only one open request. */
   boolean isCongested() {
-    return unansweredBytes.get() > 2L * WINDOW_BYTES || !node.hasRoom(Shared.GROUP);
+    return unansweredBytes.get() > 2L * WINDOW_BYTES
+        || !LocalReplica.of(node, Shared.GROUP).hasRoom();
   }
 
   /** Proposes a command. The machine reports its result; a failure goes to {@code onFailure}. */

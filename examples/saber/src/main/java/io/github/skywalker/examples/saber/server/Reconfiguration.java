@@ -92,7 +92,7 @@ final class Reconfiguration {
   }
 
   private Plan plan(ReconfigRequest wanted) {
-    Cluster cluster = server.node().cluster(Shared.GROUP);
+    Cluster cluster = server.replica().cluster();
     boolean isComplete = !wanted.getNewMembers().isEmpty();
     String lines = isComplete ? wanted.getNewMembers() : wanted.getJoiningServers();
     Map<Integer, Member> voters = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.server;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
@@ -27,14 +28,14 @@ record ServerList(Node node) {
   }
 
   Set<Integer> members() {
-    return node.membership(Shared.GROUP).members().stream()
+    return LocalReplica.of(node, Shared.GROUP).membership().members().stream()
         .map(this::numberOf)
         .collect(Collectors.toSet());
   }
 
   /** Returns the lines of the members that are known to be witnesses, but are not listed so. */
   Map<Integer, String> unlistedWitnesses(Map<Integer, String> listed) {
-    return node.membership(Shared.GROUP).members().stream()
+    return LocalReplica.of(node, Shared.GROUP).membership().members().stream()
         .filter(member -> node.control().isWitness(member.nodeId()))
         .filter(member -> !SaberMachine.isWitness(listed.getOrDefault(numberOf(member), "")))
         .collect(

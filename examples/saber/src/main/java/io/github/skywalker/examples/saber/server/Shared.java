@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.server;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.ensemble.Roster;
@@ -30,5 +31,9 @@ record Shared(
     synchronized (machine) {
       return machine.tree().zxid() > 0; // A server with an empty volume has no tree to show.
     }
+  }
+
+  LocalReplica replica() {
+    return LocalReplica.of(node(), GROUP);
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.saber.server;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.saber.config.ServerLine;
@@ -87,7 +88,7 @@ final class Upkeep implements AutoCloseable {
   }
 
   private boolean isMember() {
-    return node.membership(Shared.GROUP).contains(node.self().nodeId());
+    return LocalReplica.of(node, Shared.GROUP).membership().contains(node.self().nodeId());
   }
 
   private void publishLimit() throws InterruptedException, ExecutionException {
@@ -160,7 +161,11 @@ final class Upkeep implements AutoCloseable {
     if (line.isEmpty() || !settings.reconfigEnabled()) {
       return true;
     }
-    Member logged = node.membership(Shared.GROUP).find(node.self().nodeId()).orElse(node.self());
+    Member logged =
+        LocalReplica.of(node, Shared.GROUP)
+            .membership()
+            .find(node.self().nodeId())
+            .orElse(node.self());
     return logged.equals(node.self())
         && !Servers.at(parse(line).member(), logged.nodeId()).equals(logged);
   }

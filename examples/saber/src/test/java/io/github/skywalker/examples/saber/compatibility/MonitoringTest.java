@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.examples.saber.testing.ApacheServer;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.Ensemble;
@@ -153,8 +154,11 @@ class MonitoringTest {
       int next = saber.after(first);
       int last = saber.after(next);
       Await.until(
-          "a new leader", () -> saber.node(next).isMaster(0) || saber.node(last).isMaster(0));
-      int second = saber.node(next).isMaster(0) ? next : last;
+          "a new leader",
+          () ->
+              LocalReplica.of(saber.node(next), 0).isMaster()
+                  || LocalReplica.of(saber.node(last), 0).isMaster());
+      int second = LocalReplica.of(saber.node(next), 0).isMaster() ? next : last;
       Await.until("one follower counts", () -> saber.metric(second, "learners") == 1);
       Await.until(
           "the change counts", () -> saber.metric(saber.after(first), "looking_count") > changes);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsOptions;
@@ -47,8 +48,8 @@ class EmptyVolumeTest {
         Await.until("it is ok", () -> cluster.ruok(server).equals("imok"));
         Await.until("its start has returned", () -> cluster.node(server).isPresent());
         Node node = cluster.node(server).orElseThrow();
-        assertTrue(node.membership(0).contains(node.self().nodeId()));
-        assertEquals(3, node.membership(0).members().size());
+        assertTrue(LocalReplica.of(node, 0).membership().contains(node.self().nodeId()));
+        assertEquals(3, LocalReplica.of(node, 0).membership().members().size());
         assertTrue(used.add(node.self().nodeId()));
         writes.checkAndAdd(server);
       }

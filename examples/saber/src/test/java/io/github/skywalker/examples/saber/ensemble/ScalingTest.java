@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.Call;
 import io.github.skywalker.examples.saber.testing.ChangingCluster;
@@ -46,7 +47,8 @@ class ScalingTest {
 
       roll(cluster, 5, 4, 5, 3, 2);
       writes.checkAndAdd(2);
-      assertEquals(3, cluster.node(2).orElseThrow().membership(0).members().size());
+      assertEquals(
+          3, LocalReplica.of(cluster.node(2).orElseThrow(), 0).membership().members().size());
       roll(cluster, 5, 1);
       cluster.awaitMembers(1, 2, 3, 4, 5);
       writes.checkAndAdd(4, 5);
@@ -149,7 +151,7 @@ class ScalingTest {
       config = reconfigure(cluster.address(1), cluster.line(2), null);
       assertTrue(config.contains(cluster.line(2) + ":participant"), config);
       cluster.awaitMembers(1, 2);
-      long version = cluster.node(1).orElseThrow().membership(0).version();
+      long version = LocalReplica.of(cluster.node(1).orElseThrow(), 0).membership().version();
 
       // A directory of version 0.2.0 has no such file.
       cluster.stop(1);
@@ -160,7 +162,8 @@ class ScalingTest {
           "the file was compared with the members",
           () -> Files.exists(facts) && Files.readString(facts).contains("settledServers=1\n"));
       writes.checkAndAdd(1, 2);
-      assertEquals(version, cluster.node(1).orElseThrow().membership(0).version());
+      assertEquals(
+          version, LocalReplica.of(cluster.node(1).orElseThrow(), 0).membership().version());
     }
   }
 }

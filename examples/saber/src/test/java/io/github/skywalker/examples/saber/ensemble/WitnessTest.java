@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsOptions;
@@ -127,9 +128,11 @@ class WitnessTest {
     launch(3, 2);
     Await.until("server 2 has a new node", () -> cluster.node(2).isPresent());
     Node returned = cluster.node(2).orElseThrow();
-    Await.until("it is a member", () -> returned.membership(0).contains(returned.self().nodeId()));
+    Await.until(
+        "it is a member",
+        () -> LocalReplica.of(returned, 0).membership().contains(returned.self().nodeId()));
     cluster.stop(1);
-    Await.until("it leads", () -> returned.isMaster(0));
+    Await.until("it leads", () -> LocalReplica.of(returned, 0).isMaster());
   }
 
   private ChangingCluster reconfigurable() {
@@ -183,7 +186,8 @@ class WitnessTest {
         () -> {
           Optional<Node> node = cluster.node(server).filter(each -> each.health().isReady());
           return node.isPresent()
-              && Servers.idsOf(node.get().membership(0).members()).equals(voters);
+              && Servers.idsOf(LocalReplica.of(node.get(), 0).membership().members())
+                  .equals(voters);
         });
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -49,7 +50,7 @@ class WrongDirectoryTest {
   private static boolean hasHalted(ChangingCluster cluster, int server) throws Exception {
     return cluster
         .node(server)
-        .filter(node -> node.report(0).phase() == GroupReport.Phase.HALTED)
+        .filter(node -> LocalReplica.of(node, 0).report().phase() == GroupReport.Phase.HALTED)
         .isPresent();
   }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.Call;
@@ -59,10 +60,8 @@ class GuaranteesTest {
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     var unused =
-        cluster
-            .node(server)
+        LocalReplica.of(cluster.node(server), 0)
             .read(
-                0,
                 ReadConsistency.LOCAL,
                 () -> {
                   held.countDown();

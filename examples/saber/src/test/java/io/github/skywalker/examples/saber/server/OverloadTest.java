@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.Call;
@@ -67,7 +68,9 @@ class OverloadTest {
                 MILLISECONDS.sleep(TIMEOUT + 2000);
                 return true;
               });
-      var unused = cluster.node(1).read(0, ReadConsistency.LOCAL, Executors.callable(delay));
+      var unused =
+          LocalReplica.of(cluster.node(1), 0)
+              .read(ReadConsistency.LOCAL, Executors.callable(delay));
       delay.get();
       cluster.awaitServing();
       try (RawClient again = RawClient.resume(cluster.address(1), client.session(), 0)) {

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.saber.testing;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.TlsOptions;
@@ -98,7 +99,8 @@ public final class ChangingCluster extends Ensemble {
           }
           Set<Member> wanted = new TreeSet<>(nodes.stream().map(Node::self).toList());
           return nodes.size() == servers.length
-              && nodes.stream().allMatch(node -> wanted.equals(node.membership(0).members()));
+              && nodes.stream()
+                  .allMatch(node -> wanted.equals(LocalReplica.of(node, 0).membership().members()));
         });
   }
 

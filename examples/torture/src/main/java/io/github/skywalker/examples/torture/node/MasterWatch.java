@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.torture.node;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -65,11 +66,11 @@ final class MasterWatch {
    * isMaster}, so that the result belongs to one version of the mastership.
    */
   private void ask(int group) {
-    Optional<Master> master = node.master(group);
+    Optional<Master> master = LocalReplica.of(node, group).master();
     long before = System.nanoTime();
-    boolean isMaster = node.isMaster(group);
+    boolean isMaster = LocalReplica.of(node, group).isMaster();
     long after = System.nanoTime();
-    if (!isMaster || master.isEmpty() || !master.equals(node.master(group))) {
+    if (!isMaster || master.isEmpty() || !master.equals(LocalReplica.of(node, group).master())) {
       return;
     }
     MasterReport report =

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import java.io.File;
@@ -26,7 +27,7 @@ final class NodeStatusCollector {
       KeyValueMachine machine =
           Objects.requireNonNullElseGet(all.machine(id), KeyValueMachine::new);
       try {
-        groups.add(group(node.report(id), machine));
+        groups.add(group(LocalReplica.of(node, id).report(), machine));
       } catch (NodeException gone) {
         // The group has just left this node.
       }

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -58,7 +59,7 @@ final class StaticGroups implements Groups {
 
       @Override
       public String read(String key) {
-        node.readBarrier(ask.group(), ReadConsistency.LINEARIZABLE).join();
+        LocalReplica.of(node, ask.group()).readBarrier(ReadConsistency.LINEARIZABLE).join();
         return machine(ask.group()).get(key);
       }
     };

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.checks;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Agenda;
@@ -102,7 +103,7 @@ public final class LatencyCheck {
             host ->
                 host.isOpen()
                     && host.process().api().groups().contains(group)
-                    && host.process().api().isMaster(group));
+                    && LocalReplica.of(host.process().api(), group).isMaster());
   }
 
   /** Called when an operation has its answer. Checks the time that a proposal took. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.loads;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -143,7 +144,7 @@ public final class Clients {
           options.withTimeout(Duration.ofNanos(1_000_000 + random.nextLong(4 * swarm.retryNanos)));
     }
     if (random.nextInt(20) == 0) {
-      Optional<Master> master = host.process().api().master(group);
+      Optional<Master> master = LocalReplica.of(host.process().api(), group).master();
       if (master.isPresent()) {
         options = options.withMasterVersion(master.get().version());
       }
@@ -246,9 +247,8 @@ public final class Clients {
     Bounds bounds = host.process().bounds();
     bounds.reading(group);
     var unused =
-        host.process()
-            .api()
-            .readBarrier(group, consistency)
+        LocalReplica.of(host.process().api(), group)
+            .readBarrier(consistency)
             .whenComplete(
                 (instance, fault) -> {
                   bounds.readAnswered(group);
@@ -260,7 +260,7 @@ public final class Clients {
 
   private void change(SplittableRandom random, Host host, int group) {
     Node node = host.process().api();
-    Membership seen = node.membership(group);
+    Membership seen = LocalReplica.of(node, group).membership();
     List<MembershipChange> steps = steps(random, seen);
     boolean asked =
         operations.all().stream()
@@ -335,7 +335,7 @@ public final class Clients {
     for (Host host : hosts) {
       boolean isAllowed = host.isOpen() && !host.mustNotVote();
       Node node = isAllowed ? host.process().api() : null;
-      if (isAllowed && node.groups().contains(group) && node.isMaster(group)) {
+      if (isAllowed && node.groups().contains(group) && LocalReplica.of(node, group).isMaster()) {
         retire(host.process(), group, successor);
         if (dice == 1) {
           retire(host.process(), group, successor);

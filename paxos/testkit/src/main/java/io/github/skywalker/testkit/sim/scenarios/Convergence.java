@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
@@ -197,7 +198,10 @@ final class Convergence {
       }
       if (expected.contains(group.group())
           && group.observed(host).appliedUpTo() < timers.instanceToApply(group)) {
-        return "values of group " + group.group() + ": " + node.report(group.group());
+        return "values of group "
+            + group.group()
+            + ": "
+            + LocalReplica.of(node, group.group()).report();
       }
     }
     return node.health().problems().isEmpty() ? null : "readiness";

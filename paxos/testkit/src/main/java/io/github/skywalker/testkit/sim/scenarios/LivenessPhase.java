@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
@@ -344,7 +345,8 @@ final class LivenessPhase {
   }
 
   private boolean hasMaster(GroupOracle group) {
-    return core.stream().anyMatch(host -> host.process().api().isMaster(group.group()));
+    return core.stream()
+        .anyMatch(host -> LocalReplica.of(host.process().api(), group.group()).isMaster());
   }
 
   /**
@@ -376,7 +378,7 @@ final class LivenessPhase {
       if (!members.contains(host.id()) && !mustFollow(host)) {
         continue;
       }
-      GroupReport report = host.process().api().report(group.group());
+      GroupReport report = LocalReplica.of(host.process().api(), group.group()).report();
       if (report.haltReason().isPresent()) {
         return "group " + group.group() + " on node " + host.id() + ": " + report.haltReason();
       }
@@ -415,7 +417,8 @@ final class LivenessPhase {
         }
         Node node = host.process().api();
         boolean may = swarm.forwards || !hasElection(group);
-        if (isMember(host, group.group()) && (may || node.isMaster(group.group()))) {
+        if (isMember(host, group.group())
+            && (may || LocalReplica.of(node, group.group()).isMaster())) {
           finalOperations.add(proposeAt(host, group.group()));
           finalOperations.add(readAt(host, group.group()));
         } else if (mustFollow(host)) {
@@ -444,7 +447,7 @@ final class LivenessPhase {
    * last values only with the next proposal.
    */
   private static boolean isMember(Host host, int group) {
-    return host.process().api().membership(group).contains(host.id());
+    return LocalReplica.of(host.process().api(), group).membership().contains(host.id());
   }
 
   /** Returns whether an operation can fail although there are no more faults. */

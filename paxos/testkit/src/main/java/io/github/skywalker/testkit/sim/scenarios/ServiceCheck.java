@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -82,7 +83,8 @@ final class ServiceCheck {
   }
 
   private static Stream<GroupReport> reports(Host host) {
-    return Script.node(host).groups().stream().map(Script.node(host)::report);
+    return Script.node(host).groups().stream()
+        .map(each -> LocalReplica.of(Script.node(host), each).report());
   }
 
   /** A node is ready without the catalog. */
@@ -131,7 +133,8 @@ final class ServiceCheck {
           TELLS + ": host " + host.id() + " in group " + group,
           () ->
               isReady(host) && Script.node(host).groups().contains(group)
-                  ? Script.node(host).readBarrier(group, ReadConsistency.LINEARIZABLE)
+                  ? LocalReplica.of(Script.node(host), group)
+                      .readBarrier(ReadConsistency.LINEARIZABLE)
                   : CompletableFuture.completedFuture(0L));
     }
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.proto.RefusalKind;
 import java.util.HashMap;
@@ -41,7 +42,9 @@ public final class Exclusions {
     }
     figures.count("processes excluded: " + kind);
     Set<Integer> haltedBefore = new TreeSet<>(process.api().groups());
-    haltedBefore.removeIf(group -> process.api().report(group).phase() != GroupReport.Phase.HALTED);
+    haltedBefore.removeIf(
+        group ->
+            LocalReplica.of(process.api(), group).report().phase() != GroupReport.Phase.HALTED);
     long delay = process.host().swarm().leaseNanos;
     // Two timers follow each other, because the process may be paused when the first one expires.
     process.after(delay, () -> process.after(delay, () -> check(process, kind, haltedBefore)));
@@ -67,7 +70,7 @@ public final class Exclusions {
     }
     Node node = process.api();
     for (int group : node.groups()) {
-      GroupReport report = node.report(group);
+      GroupReport report = LocalReplica.of(node, group).report();
       String reason = report.haltReason().orElse("");
       boolean isExplained = haltedBefore.contains(group) || reason.contains(REASONS.get(kind));
       if (report.phase() != GroupReport.Phase.HALTED || !isExplained) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.StateMachine;
@@ -70,7 +71,7 @@ public final class Script {
   }
 
   public static boolean hasHalted(Host host) {
-    return node(host).report(0).phase() == GroupReport.Phase.HALTED;
+    return LocalReplica.of(node(host), 0).report().phase() == GroupReport.Phase.HALTED;
   }
 
   public boolean hasFailed() {

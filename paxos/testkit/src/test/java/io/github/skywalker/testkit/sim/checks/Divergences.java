@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
@@ -141,7 +142,7 @@ public final class Divergences {
         .filter(host -> host.isOpen() && !host.isWitness())
         .filter(host -> Script.node(host).groups().contains(group))
         // A replica that has returned to its node is empty, whatever the former one had executed.
-        .filter(host -> Script.node(host).report(group).chosenUpTo() > 0)
+        .filter(host -> LocalReplica.of(Script.node(host), group).report().chosenUpTo() > 0)
         .filter(host -> host.process().applying(group) > divergedAt.getOrDefault(group, 0L))
         .filter(host -> mark(host, group).isWrong() == isWrong)
         .toList();
@@ -152,7 +153,7 @@ public final class Divergences {
    * has thrown gets new machines, which may execute the diverging command with the bug.
    */
   public BooleanSupplier staysRight(Host host, int group) {
-    GroupReport.State state = Script.node(host).report(group).state();
+    GroupReport.State state = LocalReplica.of(Script.node(host), group).report().state();
     boolean hasStopped =
         state == GroupReport.State.WAITING || state == GroupReport.State.REBUILDING;
     Mark mark = mark(host, group);

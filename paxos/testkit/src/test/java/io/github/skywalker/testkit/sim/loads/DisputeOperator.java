@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.Divergences;
@@ -152,7 +153,7 @@ public final class DisputeOperator {
     if (host.isOpen() && !host.isWitness()) {
       Node node = Script.node(host);
       node.groups().stream()
-          .map(node::report)
+          .map(its -> LocalReplica.of(node, its).report())
           .filter(this::needsDecision)
           .forEach(report -> decide(host, report));
     }

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.loads;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.world.Bounds;
@@ -39,7 +40,7 @@ public final class Masters {
             group ->
                 script.hosts.stream()
                     .filter(host -> Script.node(host).groups().contains(group))
-                    .flatMap(host -> Script.node(host).master(group).stream())
+                    .flatMap(host -> LocalReplica.of(Script.node(host), group).master().stream())
                     .max(Comparator.comparingLong(Master::version)))
         .flatMap(Optional::stream)
         .toList();

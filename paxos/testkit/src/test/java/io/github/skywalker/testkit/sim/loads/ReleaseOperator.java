@@ -4,6 +4,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
@@ -176,7 +177,7 @@ public final class ReleaseOperator {
     return host.isOpen()
         && !host.isWitness()
         && Script.node(host).groups().contains(group)
-        && Script.node(host).report(group).membership().contains(host.nodeId());
+        && LocalReplica.of(Script.node(host), group).report().membership().contains(host.nodeId());
   }
 
   /** Adds, removes or replaces a member. Sometimes another node raises the version meanwhile. */
@@ -218,7 +219,7 @@ public final class ReleaseOperator {
       for (Host host : script.hosts) {
         if (host.isOpen()
             && Script.node(host).groups().contains(id)
-            && Script.node(host).report(id).phase() == GroupReport.Phase.HALTED
+            && LocalReplica.of(Script.node(host), id).report().phase() == GroupReport.Phase.HALTED
             && random.nextBoolean()) {
           repair(random.split(), host, group);
         }
@@ -261,12 +262,16 @@ public final class ReleaseOperator {
    */
   private static boolean lacksSkip(Host host, int group, Command command) {
     return command.skippedAt == 0
-        || Script.node(host).report(group).chosenUpTo() < command.skippedAt;
+        || LocalReplica.of(Script.node(host), group).report().chosenUpTo() < command.skippedAt;
   }
 
   /** Whether a skip has outdated the machines, which may have thrown at another command. */
   private static boolean needsNewMachines(Host host, int group) {
-    return Script.node(host).report(group).haltReason().orElse("").contains("needs new machines");
+    return LocalReplica.of(Script.node(host), group)
+        .report()
+        .haltReason()
+        .orElse("")
+        .contains("needs new machines");
   }
 
   private void skip(

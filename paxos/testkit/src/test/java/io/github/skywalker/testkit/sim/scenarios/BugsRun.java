@@ -5,6 +5,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine;
 import io.github.skywalker.testkit.sim.checks.FaultyMachine.Bug;
@@ -143,7 +144,7 @@ final class BugsRun {
 
   private Optional<GroupReport> report(Host host) {
     return host.isUp() && Script.node(host).groups().contains(group)
-        ? Optional.of(Script.node(host).report(group))
+        ? Optional.of(LocalReplica.of(Script.node(host), group).report())
         : Optional.empty();
   }
 

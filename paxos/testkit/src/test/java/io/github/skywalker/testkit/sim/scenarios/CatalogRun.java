@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -82,8 +83,9 @@ final class CatalogRun {
   private void watchSize() {
     for (Host host : cluster.running()) {
       Node node = Script.node(host);
-      if (node.groups().contains(Catalog.GROUP) && node.isMaster(Catalog.GROUP)) {
-        int now = node.membership(Catalog.GROUP).members().size();
+      if (node.groups().contains(Catalog.GROUP)
+          && LocalReplica.of(node, Catalog.GROUP).isMaster()) {
+        int now = LocalReplica.of(node, Catalog.GROUP).membership().members().size();
         if ((now < members && !mayShrink) || now % 2 == 0) {
           script
               .fabric
@@ -213,11 +215,13 @@ final class CatalogRun {
     Host from = cluster.members(caller, "moved").get(0);
     mayShrink = true;
     cluster.call("the drain", () -> ManagedScript.catalog(caller).drain(from.nodeId()));
-    for (int left = 200_000; Script.node(from).membership(group).version() == 0; left--) {
+    for (int left = 200_000;
+        LocalReplica.of(Script.node(from), group).membership().version() == 0;
+        left--) {
       cluster.require(left > 0, "liveness", "group %d does not move", group);
       script.pass(script.swarm.leaseNanos / 5_000);
     }
-    int next = Script.node(from).membership(group).members().first().nodeId();
+    int next = LocalReplica.of(Script.node(from), group).membership().members().first().nodeId();
     Host to =
         cluster.running().stream().filter(host -> host.nodeId() == next).findFirst().orElseThrow();
     cluster.part(List.of(from), List.of(to));
@@ -279,6 +283,6 @@ final class CatalogRun {
   }
 
   private static boolean leads(Host host) {
-    return Script.node(host).isMaster(Catalog.GROUP);
+    return LocalReplica.of(Script.node(host), Catalog.GROUP).isMaster();
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -254,7 +255,7 @@ final class ClockJumps {
           "the time is %d ms off",
           time - begin);
       for (Host host : hosts) {
-        if (Script.node(host).isMaster(0)) {
+        if (LocalReplica.of(Script.node(host), 0).isMaster()) {
           thenCall(Script.node(host).control().local().retireMaster(0), result -> {});
         }
       }

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.Build;
@@ -337,7 +338,12 @@ final class Deployments implements Orchestrator.Application {
           ABSENT_LEASES,
           () ->
               divergences.holders(group, true).stream()
-                  .allMatch(host -> Script.node(host).report(group).dispute().isPresent()));
+                  .allMatch(
+                      host ->
+                          LocalReplica.of(Script.node(host), group)
+                              .report()
+                              .dispute()
+                              .isPresent()));
     }
     divergences.holders(group, true).stream()
         .filter(orchestrator.instances()::contains)
@@ -413,7 +419,7 @@ final class Deployments implements Orchestrator.Application {
     for (Host host : full) {
       if (!host.isOpen()
           || !Script.node(host).groups().contains(id)
-          || Script.node(host).report(id).state() != GroupReport.State.SERVING
+          || LocalReplica.of(Script.node(host), id).report().state() != GroupReport.State.SERVING
           || group.group().observed(host).appliedUpTo() < chosen) {
         return "the service of host " + host.id() + " in group " + id;
       }

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.simulation.CrashDisk;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -112,6 +113,10 @@ final class Fork {
   }
 
   private static boolean advisesRecovery(Host host) {
-    return Script.node(host).report(0).haltReason().orElse("").contains("fromSurvivors");
+    return LocalReplica.of(Script.node(host), 0)
+        .report()
+        .haltReason()
+        .orElse("")
+        .contains("fromSurvivors");
   }
 }

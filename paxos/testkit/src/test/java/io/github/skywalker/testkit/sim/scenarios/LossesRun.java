@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.Envelope;
@@ -147,7 +148,11 @@ final class LossesRun {
   }
 
   private void valuesAreLost() {
-    int group = groups.stream().filter(Script.node(writer)::isMaster).findFirst().orElseThrow();
+    int group =
+        groups.stream()
+            .filter(each -> LocalReplica.of(Script.node(writer), each).isMaster())
+            .findFirst()
+            .orElseThrow();
     withoutValues.add(group);
     finish(write(group, 1, 1));
     cluster.require(
@@ -246,7 +251,7 @@ final class LossesRun {
   }
 
   private static GroupReport report(Host host, int group) {
-    return Script.node(host).report(group);
+    return LocalReplica.of(Script.node(host), group).report();
   }
 
   private static boolean isReady(Host host) {

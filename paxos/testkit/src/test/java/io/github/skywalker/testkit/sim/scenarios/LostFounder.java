@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.simulation.Scheduler;
@@ -64,7 +65,8 @@ final class LostFounder {
 
   private void add(Host host) {
     MembershipChange change = new MembershipChange.Add(host.member());
-    while (!script.hasFailed() && !Script.node(founder).membership(0).contains(host.id())) {
+    while (!script.hasFailed()
+        && !LocalReplica.of(Script.node(founder), 0).membership().contains(host.id())) {
       CompletableFuture<?> done = Script.node(founder).control().changeEverywhere(change);
       script.await("a membership change", done::isDone);
       script.pass(script.swarm.retryNanos);
@@ -72,7 +74,8 @@ final class LostFounder {
   }
 
   private boolean knowsAll(Host host) {
-    return Script.node(host).membership(0).members().size() == script.hosts.size()
+    return LocalReplica.of(Script.node(host), 0).membership().members().size()
+            == script.hosts.size()
         && host.process().network().isConnectedWithAll();
   }
 

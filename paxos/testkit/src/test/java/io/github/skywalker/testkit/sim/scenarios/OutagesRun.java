@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -112,7 +113,10 @@ final class OutagesRun {
     }
     groups.forEach(this::writeLarge);
     script.crash(other);
-    cluster.await("a ready node", () -> groups.stream().allMatch(Script.node(kept)::isMaster));
+    cluster.await(
+        "a ready node",
+        () ->
+            groups.stream().allMatch(each -> LocalReplica.of(Script.node(kept), each).isMaster()));
     for (int i = 0; i < 2 * WITNESS_LOG_BYTES / VALUE_BYTES; i++) {
       writeLarge(busy);
     }
@@ -184,7 +188,8 @@ final class OutagesRun {
     return groups.stream()
         .filter(
             group ->
-                Script.node(host).groups().contains(group) && Script.node(host).isMaster(group))
+                Script.node(host).groups().contains(group)
+                    && LocalReplica.of(Script.node(host), group).isMaster())
         .count();
   }
 
@@ -217,7 +222,7 @@ final class OutagesRun {
         !isReady(witness),
         "a member that lags is not ready",
         "it has %s",
-        Script.node(witness).report(group));
+        LocalReplica.of(Script.node(witness), group).report());
     cluster.await("a witness that has caught up", () -> isReady(witness));
   }
 }

@@ -9,6 +9,7 @@ import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -261,7 +262,7 @@ final class PromisesRun {
     expect("first", MessageReply.Outcome.EXECUTED);
     Host master =
         hosts.stream()
-            .filter(host -> Script.node(host).report(idOf("sender")).isMaster())
+            .filter(host -> LocalReplica.of(Script.node(host), idOf("sender")).report().isMaster())
             .findFirst()
             .orElseThrow();
     var unused =
@@ -293,7 +294,11 @@ final class PromisesRun {
         () ->
             hosts.stream()
                 .allMatch(
-                    host -> Script.node(host).report(idOf("halted")).haltReason().isPresent()));
+                    host ->
+                        LocalReplica.of(Script.node(host), idOf("halted"))
+                            .report()
+                            .haltReason()
+                            .isPresent()));
     holdMessages(Duration.ZERO);
     cluster.pass(2);
     String output = run("healthy", "send target 0 free" + large);

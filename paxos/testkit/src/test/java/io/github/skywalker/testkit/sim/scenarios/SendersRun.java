@@ -7,6 +7,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -347,7 +348,7 @@ final class SendersRun {
     for (Host host : first) {
       if (host.isUp()
           && holds(host, dead)
-          && Script.node(host).report(ids.get(dead)).pendingProposals() > 0) {
+          && LocalReplica.of(Script.node(host), ids.get(dead)).report().pendingProposals() > 0) {
         judge.fail("dead groups take no places of their nodes", "%s on host %d", dead, host.id());
       }
     }

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -89,7 +90,7 @@ final class SharedFiles {
 
   /** Flips a bit in the value of a file that a machine shares with its newest checkpoint. */
   private void damage(Host host) {
-    long newest = Script.node(host).report(0).checkpointInstance();
+    long newest = LocalReplica.of(Script.node(host), 0).report().checkpointInstance();
     Path checkpoint =
         SegmentMachine.DIRECTORY
             .resolveSibling(GroupCheckpoints.relativeDirectory(0))
@@ -150,7 +151,7 @@ final class SharedFiles {
   }
 
   private boolean isSound(Host host, Host reference) {
-    GroupReport report = Script.node(host).report(0);
+    GroupReport report = LocalReplica.of(Script.node(host), 0).report();
     return report.phase() != GroupReport.Phase.LEARNING
         && Script.node(host).health().problems().isEmpty()
         && values(host).size() >= acknowledged

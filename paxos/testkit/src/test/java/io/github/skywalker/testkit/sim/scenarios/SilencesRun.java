@@ -4,6 +4,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network.Lane;
@@ -163,13 +164,14 @@ final class SilencesRun {
   }
 
   private boolean isMaster(Host host) {
-    return Script.node(host).isMaster(group);
+    return LocalReplica.of(Script.node(host), group).isMaster();
   }
 
   private boolean hasCaughtUp(Host host) {
-    long applied = Script.node(host).report(group).appliedUpTo();
+    long applied = LocalReplica.of(Script.node(host), group).report().appliedUpTo();
     return hosts.stream()
-        .allMatch(each -> Script.node(each).report(group).appliedUpTo() <= applied);
+        .allMatch(
+            each -> LocalReplica.of(Script.node(each), group).report().appliedUpTo() <= applied);
   }
 
   private void silenceClient() {

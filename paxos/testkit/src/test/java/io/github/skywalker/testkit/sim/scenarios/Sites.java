@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.simulation.Scheduler;
 import io.github.skywalker.testkit.sim.world.Bounds;
@@ -69,7 +70,7 @@ final class Sites {
     script.awaitReady(script.hosts);
     script.pass(4 * script.swarm.leaseNanos); // The master may move once.
     List<Host> members = new ArrayList<>(script.hosts);
-    members.removeIf(host -> Script.node(host).isMaster(0));
+    members.removeIf(host -> LocalReplica.of(Script.node(host), 0).isMaster());
     Host master =
         script.hosts.stream().filter(host -> !members.contains(host)).findAny().orElse(null);
     if (master == null) {
@@ -107,8 +108,8 @@ final class Sites {
         done -> {
           bounds.reading(0);
           var unused =
-              Script.node(host)
-                  .readBarrier(0, ReadConsistency.LINEARIZABLE)
+              LocalReplica.of(Script.node(host), 0)
+                  .readBarrier(ReadConsistency.LINEARIZABLE)
                   .whenComplete(
                       (instance, failure) -> {
                         bounds.readAnswered(0);

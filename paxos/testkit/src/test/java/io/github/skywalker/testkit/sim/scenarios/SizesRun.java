@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.testkit.sim.checks.Evenness;
 import io.github.skywalker.testkit.sim.loads.BulkyMachine;
@@ -133,7 +134,9 @@ final class SizesRun {
       for (Host member : cluster.members(witness, group.name())) {
         cluster.call(
             "a read",
-            () -> Script.node(member).readBarrier(group.id(), ReadConsistency.LINEARIZABLE));
+            () ->
+                LocalReplica.of(Script.node(member), group.id())
+                    .readBarrier(ReadConsistency.LINEARIZABLE));
         cluster.call(
             "a checkpoint", () -> Script.node(member).control().local().checkpoint(group.id()));
       }
@@ -230,7 +233,7 @@ final class SizesRun {
   }
 
   private long catalogUpTo() {
-    return Script.node(witness).report(Catalog.GROUP).chosenUpTo();
+    return LocalReplica.of(Script.node(witness), Catalog.GROUP).report().chosenUpTo();
   }
 
   private CompletableFuture<Void> move(Layout.Group group, Host from, Host to) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -125,7 +126,10 @@ final class SlowLink {
 
   /** The member leads no group if it is distant, and otherwise its share. */
   private void checkBalance() {
-    long led = IntStream.range(0, groups).filter(Script.node(lagging)::isMaster).count();
+    long led =
+        IntStream.range(0, groups)
+            .filter(each -> LocalReplica.of(Script.node(lagging), each).isMaster())
+            .count();
     boolean isShare = led >= groups / 3 && led <= (groups + 2) / 3;
     if (setting.isMemberDistant() ? led > 0 : !isShare) {
       script.fabric.judge().fail(INVARIANT, "%s: the member leads %d groups", setting, led);
@@ -137,12 +141,13 @@ final class SlowLink {
     script.pass(2 * script.swarm.leaseNanos);
     Node node = Script.node(writer);
     int group = groupOfAnotherMaster();
-    Master before = node.master(group).orElseThrow();
+    Master before = LocalReplica.of(node, group).master().orElseThrow();
     Host master = script.hosts.get(before.member().nodeId() - 1);
     var unused = Script.node(master).control().local().moveMaster(group, lagging.id());
     script.await(
-        "another master", () -> node.master(group).filter(now -> !now.equals(before)).isPresent());
-    Optional<Master> next = node.master(group);
+        "another master",
+        () -> LocalReplica.of(node, group).master().filter(now -> !now.equals(before)).isPresent());
+    Optional<Master> next = LocalReplica.of(node, group).master();
     if (next.filter(now -> now.member().nodeId() == lagging.id()).isEmpty()) {
       script
           .fabric
@@ -153,7 +158,7 @@ final class SlowLink {
 
   private int groupOfAnotherMaster() {
     return IntStream.range(0, groups)
-        .filter(each -> !Script.node(lagging).isMaster(each))
+        .filter(each -> !LocalReplica.of(Script.node(lagging), each).isMaster())
         .findFirst()
         .orElse(0);
   }
@@ -199,7 +204,7 @@ final class SlowLink {
     check("bytes of catching up", sent, dataBytes, MAX_BYTES_FACTOR);
     script.fabric.figures().add("kilobytes caught up over slow links", dataBytes / 1000);
     for (int group = 0; group < groups && setting.byCheckpoint; group++) {
-      if (Script.node(lagging).report(group).checkpointInstance() == 0) {
+      if (LocalReplica.of(Script.node(lagging), group).report().checkpointInstance() == 0) {
         script.fabric.judge().fail(INVARIANT, "%s: group %d has no checkpoint", setting, group);
       }
     }
@@ -212,9 +217,9 @@ final class SlowLink {
             group ->
                 others.stream()
                     .map(Script::node)
-                    .filter(node -> node.isMaster(group))
+                    .filter(node -> LocalReplica.of(node, group).isMaster())
                     .findAny()
-                    .flatMap(node -> node.master(group)))
+                    .flatMap(node -> LocalReplica.of(node, group).master()))
         .toList();
   }
 
@@ -222,8 +227,8 @@ final class SlowLink {
     return IntStream.range(0, groups)
         .allMatch(
             group ->
-                Script.node(lagging).report(group).appliedUpTo()
-                    >= Script.node(writer).report(group).appliedUpTo());
+                LocalReplica.of(Script.node(lagging), group).report().appliedUpTo()
+                    >= LocalReplica.of(Script.node(writer), group).report().appliedUpTo());
   }
 
   /** Each value is forwarded, and sent to each member behind a slow link. */

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.scenarios;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.RepairCause;
@@ -201,7 +202,7 @@ final class TableCluster {
   }
 
   GroupReport report(Host host) {
-    return Script.node(host).report(group);
+    return LocalReplica.of(Script.node(host), group).report();
   }
 
   /** Returns the state of the replica of a running host. */

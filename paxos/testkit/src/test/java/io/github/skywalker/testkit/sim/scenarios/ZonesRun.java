@@ -8,6 +8,7 @@ import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
@@ -259,7 +260,9 @@ final class ZonesRun {
 
   /** The far node is a member of all groups. */
   private List<Optional<Master>> masters() {
-    return groups().stream().map(group -> Script.node(far).master(group.id())).toList();
+    return groups().stream()
+        .map(group -> LocalReplica.of(Script.node(far), group.id()).master())
+        .toList();
   }
 
   private boolean areNearNodesEven() {

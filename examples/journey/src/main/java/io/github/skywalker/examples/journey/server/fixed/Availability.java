@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -76,7 +77,7 @@ final class Availability {
   private boolean lacksMajority(int group) {
     Membership membership;
     try {
-      membership = node.membership(group);
+      membership = LocalReplica.of(node, group).membership();
     } catch (NodeException notOpen) {
       return false; // Other nodes may serve a managed group that is not open here.
     }

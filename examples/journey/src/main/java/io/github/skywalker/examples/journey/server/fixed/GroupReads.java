@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.fixed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
 import io.github.skywalker.examples.journey.server.groups.DatabaseReader;
@@ -36,7 +37,7 @@ final class GroupReads implements ReadSource {
     @Override
     public CompletableFuture<Optional<String>> barrier() {
       return Patience.read(
-              () -> groups.node().readBarrier(group, ReadConsistency.LINEARIZABLE),
+              () -> LocalReplica.of(groups.node(), group).readBarrier(ReadConsistency.LINEARIZABLE),
               () -> refusal() == null)
           .handle(
               (instance, failure) ->

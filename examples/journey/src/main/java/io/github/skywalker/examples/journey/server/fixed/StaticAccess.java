@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.fixed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.ScanCursor;
@@ -54,7 +55,7 @@ final class StaticAccess extends GroupAccess {
   @Override
   public LocalRead prepare(
       int group, CommandSpec spec, Request.Call call, boolean resp3, boolean mayBeOld) {
-    boolean needsBarrier = !mayBeOld || groups.node().isMaster(group);
+    boolean needsBarrier = !mayBeOld || LocalReplica.of(groups.node(), group).isMaster();
     return new LocalRead(spec, call, resp3, needsBarrier, reads.get(group), group);
   }
 

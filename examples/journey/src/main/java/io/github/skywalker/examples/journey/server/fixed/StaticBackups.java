@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server.fixed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.BackupGuard;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
@@ -58,7 +59,7 @@ final class StaticBackups implements BackupSource {
     }
     return store
         .started()
-        .thenCompose(nothing -> node.readBarrier(0, ReadConsistency.LINEARIZABLE))
+        .thenCompose(nothing -> LocalReplica.of(node, 0).readBarrier(ReadConsistency.LINEARIZABLE))
         .exceptionallyCompose(failure -> BackupSource.ifHalted(failure, () -> 0L))
         .thenApply(
             applied ->
@@ -70,7 +71,8 @@ final class StaticBackups implements BackupSource {
   }
 
   private CompletableFuture<Void> requireNoMove() {
-    return node.readBarrier(0, ReadConsistency.LINEARIZABLE)
+    return LocalReplica.of(node, 0)
+        .readBarrier(ReadConsistency.LINEARIZABLE)
         .thenAccept(
             applied -> {
               Distribution now = store.distribution();

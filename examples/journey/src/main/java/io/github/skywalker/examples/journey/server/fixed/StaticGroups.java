@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.fixed;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
@@ -152,7 +153,7 @@ public final class StaticGroups extends Groups {
 
   @Override
   public Collection<Integer> voters(int id) {
-    return node().membership(id).members().stream().map(Member::nodeId).toList();
+    return LocalReplica.of(node(), id).membership().members().stream().map(Member::nodeId).toList();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -37,7 +38,7 @@ record StaticPlacement(StaticGroups groups) implements SlotPlacement {
 
   @Override
   public Collection<Member> members(int group) {
-    return withoutWitnesses(groups.node().membership(group).members());
+    return withoutWitnesses(LocalReplica.of(groups.node(), group).membership().members());
   }
 
   private List<Member> withoutWitnesses(Collection<Member> nodes) {
@@ -47,12 +48,12 @@ record StaticPlacement(StaticGroups groups) implements SlotPlacement {
 
   @Override
   public Optional<Member> master(int group) {
-    return groups.node().master(group).map(Master::member);
+    return LocalReplica.of(groups.node(), group).master().map(Master::member);
   }
 
   @Override
   public boolean leads(int group) {
-    return groups.node().isMaster(group);
+    return LocalReplica.of(groups.node(), group).isMaster();
   }
 
   @Override
@@ -74,7 +75,8 @@ record StaticPlacement(StaticGroups groups) implements SlotPlacement {
   @Override
   public long epoch() {
     return groups.all().stream()
-        .mapToLong(group -> groups.node().master(group).map(Master::version).orElse(0L))
+        .mapToLong(
+            group -> LocalReplica.of(groups.node(), group).master().map(Master::version).orElse(0L))
         .sum();
   }
 

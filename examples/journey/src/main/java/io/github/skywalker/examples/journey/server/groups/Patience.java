@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.groups;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
@@ -65,7 +66,7 @@ public final class Patience {
    * back fill the pipelines of their connections, which are then read more slowly.
    */
   public boolean hasRoom() {
-    return undecided.isEmpty() || node.hasRoom(id);
+    return undecided.isEmpty() || LocalReplica.of(node, id).hasRoom();
   }
 
   /** Proposes a value while the stay allows it. The receiver is called once, in a later task. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.server.managed;
 
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
@@ -61,7 +62,7 @@ final class Adoption {
   private boolean isReady(int id, Layout layout) {
     return !layout.nodes().isEmpty()
         && node.groups().contains(id)
-        && node.membership(id).contains(node.self().nodeId())
+        && LocalReplica.of(node, id).membership().contains(node.self().nodeId())
         && node.control().versions(id).get(0).groupVersion() >= ManagedReplica.FEED_VERSION;
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
@@ -270,7 +271,7 @@ public final class GroupDirectory implements AutoCloseable {
   /** Whether this server is master of a group at this moment. */
   public boolean leads(int id) {
     try {
-      return replicas.get(id) != null && node.isMaster(id);
+      return replicas.get(id) != null && LocalReplica.of(node, id).isMaster();
     } catch (NodeException notOpen) {
       return false;
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server.managed;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -72,8 +73,8 @@ final class StaticLayout {
     Cluster servers;
     int master;
     try {
-      servers = node.cluster(id);
-      master = node.master(id).map(each -> each.member().nodeId()).orElse(0);
+      servers = LocalReplica.of(node, id).cluster();
+      master = LocalReplica.of(node, id).master().map(each -> each.member().nodeId()).orElse(0);
     } catch (NodeException notOpen) {
       return Optional.empty(); // The group has left this server, which still loads its catalog.
     }

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -50,7 +51,9 @@ final class ReplicaReads implements ReadSource {
       return hasEnded
           ? completedFuture(Optional.empty())
           : Patience.read(
-                  () -> cluster.node().readBarrier(replica.id(), ReadConsistency.LINEARIZABLE),
+                  () ->
+                      LocalReplica.of(cluster.node(), replica.id())
+                          .readBarrier(ReadConsistency.LINEARIZABLE),
                   () -> refusal() == null)
               .handle((instance, failure) -> failure == null ? Optional.empty() : errorOf(failure));
     }
