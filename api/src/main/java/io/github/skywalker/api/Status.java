@@ -117,6 +117,10 @@ public enum Status {
    * Whether and where a caller can propose the same value again. If the {@link #fate} is {@link
    * Fate#UNKNOWN}, repeat only a proposal with a {@link ProposeOptions#requestId}, or one that may
    * be executed twice.
+   *
+   * <p>This is a hint from the status alone. {@link #INVALID_NODE} gives {@link Retry#ELSEWHERE},
+   * because another node may run and host the group. No node helps if the group does not exist, so
+   * bound the attempts.
    */
   public Retry retry() {
     return retry;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Stream;
+import java.io.File;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -124,6 +126,21 @@ final class DocumentationTest {
   }
 
   @Test
+  void theReadingOrderNamesEachFileOfTheCore() throws IOException {
+    String page = Files.readString(ROOT.resolve("paxos/docs/architecture.md"), UTF_8);
+    Path core = ROOT.resolve("paxos/src/main/java/io/github/skywalker/paxos/protocol/core");
+    try (Stream<Path> files = Files.list(core)) {
+      assertEquals(
+          List.of(),
+          files
+              .map(file -> "core/" + file.getFileName())
+              .filter(name -> !page.contains(name + ")"))
+              .toList(),
+          "Add these files to the reading order in architecture.md");
+    }
+  }
+
+  @Test
   void theDependencyHasTheVersionOfThisBuild() throws IOException {
     for (Path page : List.of(ROOT.resolve("README.md"), GETTING_STARTED)) {
       String version = "<version>" + Version.CURRENT + "</version>";
@@ -141,6 +158,8 @@ final class DocumentationTest {
     programs.removeIf(program -> program.group(1).contains("skywalker.machine.tables"));
 
     assertFalse(programs.isEmpty());
+    // Other pages use the machine of the README.
+    compile(all(PROGRAM, Files.readString(ROOT.resolve("README.md"), UTF_8)).get(0).group(1));
     for (MatchResult program : programs) {
       compile(program.group(1));
     }
@@ -151,6 +170,7 @@ final class DocumentationTest {
     String name = all(PROGRAM_NAME, program).get(0).group(1);
     Path source = Files.writeString(directory.resolve(name + ".java"), program);
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    String classPath = System.getProperty("java.class.path") + File.pathSeparator + directory;
     StringWriter said = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
       boolean compiled =
@@ -159,7 +179,7 @@ final class DocumentationTest {
                   said,
                   files,
                   null,
-                  List.of("-cp", System.getProperty("java.class.path"), "-d", directory.toString()),
+                  List.of("-Xlint:deprecation", "-cp", classPath, "-d", directory.toString()),
                   null,
                   files.getJavaFileObjects(source))
               .call();

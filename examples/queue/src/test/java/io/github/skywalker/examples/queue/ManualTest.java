@@ -80,7 +80,7 @@ final class ManualTest {
   @Test
   void theMachineOfTheReadmeRunsInItsFirstProgramWithoutRocksDb() throws Exception {
     List<String> blocks = blocksOf("README.md");
-    int call = blocks.get(1).indexOf("long total =");
+    int call = blocks.get(1).indexOf("long apples =");
     String machine =
         "import io.github.skywalker.api.records.*; import io.github.skywalker.machine.tables.*;"
             + blocks.get(1).substring(0, call);
@@ -88,11 +88,12 @@ final class ManualTest {
         blocks
             .get(0)
             .replace("127.0.0.1:7101", address)
-            .replace("Counting::new", "Counters::new")
+            .replace("Counting::new", "Stock::new")
+            .replace("visits", "shop")
             .replaceFirst(
                 "(?s)byte\\[] value.*outputBytes\\(\\)\\)\\);",
-                blocks.get(1).substring(call) + "System.out.println(total);");
-    compile(WITHOUT_ROCKSDB, Map.of("Counting", program, "Counters", machine));
+                blocks.get(1).substring(call) + "System.out.println(apples);");
+    compile(WITHOUT_ROCKSDB, Map.of("Counting", program, "Stock", machine));
 
     assertEquals("5\n", run(WITHOUT_ROCKSDB, "Counting"));
     assertEquals("10\n", run(WITHOUT_ROCKSDB, "Counting"));
@@ -105,7 +106,7 @@ final class ManualTest {
 
     compile(
         WITHOUT_ROCKSDB,
-        Map.of("Counters", blocks.get(0), "Server", blocks.get(1), "Count", blocks.get(2)));
+        Map.of("Stock", blocks.get(0), "Server", blocks.get(1), "Shop", blocks.get(2)));
   }
 
   @Test
