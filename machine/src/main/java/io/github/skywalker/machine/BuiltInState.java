@@ -204,10 +204,12 @@ public final class BuiltInState {
     boolean fenced = entry.fence() != 0 && (master == null || master.version() != entry.fence());
     if (entry.machine() == Entry.SKIP) {
       Skip skip = Skip.of(entry);
-      fenced |= skip == null || skip.decidedAt() != executedUpTo; // Rule K3.
+      // A skip counts only at the instance that its survey has fixed. Rule K3.
+      fenced |= skip == null || skip.decidedAt() != executedUpTo;
     }
     if (!fenced && entry.machine() == Entry.TIME_RESET) {
-      time = Math.max(time, Timestamp.decode(entry.payload())); // Rule T1.
+      // The next era makes the new timestamp the highest. Rule T1.
+      time = Math.max(time, Timestamp.decode(entry.payload()));
     }
     if (!fenced && entry.machine() == Entry.RAISE_VERSIONS) {
       return raise(VersionRaise.of(entry));

@@ -148,10 +148,10 @@ final class CallerIds {
   @Nullable FirstResult refusalOf(RequestId call) {
     KnownCaller caller = caller(call.millis());
     if (caller == null) {
-      return callers.size() < MAX_CALLERS ? null : FirstResult.TOO_MANY_CALLERS;
+      return callers.size() < MAX_CALLERS ? null : FirstResult.Refusal.TOO_MANY_CALLERS;
     }
     return caller.hasForgotten() && call.random() <= caller.forgottenUpTo()
-        ? FirstResult.TOO_OLD
+        ? FirstResult.Refusal.TOO_OLD
         : null;
   }
 

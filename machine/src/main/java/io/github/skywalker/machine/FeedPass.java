@@ -126,7 +126,7 @@ final class FeedPass implements AutoCloseable {
       FeedStep.Deliver message, Verdict verdict, @Nullable Object output) {
     MessageResult.Outcome outcome = MessageResult.Outcome.EXECUTED;
     byte[] kept = NO_OUTPUT;
-    if (verdict != Verdict.EXECUTE || FirstResult.SKIPPED.equals(output)) {
+    if (verdict != Verdict.EXECUTE || output == FirstResult.Refusal.SKIPPED) {
       outcome = MessageResult.Outcome.NOT_EXECUTED;
     } else if (output instanceof byte[] bytes && bytes.length <= Effects.MAX_OUTPUT_BYTES) {
       kept = bytes.clone();

@@ -83,7 +83,7 @@ record MachinePass(
       isDue[i] = false;
       RequestId request = entry.request();
       if (skipped.get(i)) {
-        outputs[i] = FirstResult.SKIPPED;
+        outputs[i] = FirstResult.Refusal.SKIPPED;
       } else if (request != null) {
         outputs[i] = find(request, commands.entry(i));
       }
@@ -133,7 +133,7 @@ record MachinePass(
         (request, i) -> {
           byte[] copy = outputs[i] instanceof HeldBytes held ? copies.get(held) : null;
           Object output = copy != null ? copy : outputs[i];
-          FirstResult stored = isNew || recent == null ? null : recent.find(request);
+          FirstResult.Executed stored = isNew || recent == null ? null : recent.find(request);
           pipeline
               .requests()
               .add(

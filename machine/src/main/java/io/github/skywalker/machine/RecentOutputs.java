@@ -70,14 +70,14 @@ final class RecentOutputs {
   }
 
   /** Returns the result of the earlier execution of a request in this call; null if it is lost. */
-  @Nullable FirstResult find(RequestId request) {
+  FirstResult.@Nullable Executed find(RequestId request) {
     byte[] name = nameOf(request);
     byte[] content = records.find(keyOf(name));
     if (content == null || !Arrays.equals(name, 0, NAME_BYTES, content, 0, NAME_BYTES)) {
       return null;
     }
     byte[] output = Arrays.copyOfRange(content, NAME_BYTES + 1, content.length);
-    return new FirstResult(instance, content[NAME_BYTES] == NULL ? null : output, true);
+    return new FirstResult.Executed(instance, content[NAME_BYTES] == NULL ? null : output, true);
   }
 
   private byte[] nameOf(RequestId request) {

@@ -122,13 +122,13 @@ final class RequestTable {
       return first;
     }
     if (request.millis() <= forgottenUpTo || request.millis() < time - RETENTION_MILLIS) {
-      return FirstResult.TOO_OLD;
+      return FirstResult.Refusal.TOO_OLD;
     }
     boolean isAhead = time != 0 && request.millis() > time + MAX_AHEAD_MILLIS;
     if (!isAhead) {
       return null;
     }
-    return request.millis() <= forgottenAheadUpTo ? FirstResult.TOO_OLD : FirstResult.AHEAD;
+    return request.millis() <= forgottenAheadUpTo ? FirstResult.Refusal.TOO_OLD : FirstResult.Refusal.AHEAD;
   }
 
   /** Before format 8, an entry has no fingerprint, and each id is read as a time. */
@@ -143,7 +143,7 @@ final class RequestTable {
       return callers.refusalOf(call);
     }
     FirstResult first = findExecuted(stored, command);
-    return first != null ? first : FirstResult.TOO_OLD;
+    return first != null ? first : FirstResult.Refusal.TOO_OLD;
   }
 
   private @Nullable FirstResult findExecuted(RequestId request, long command) {
@@ -153,10 +153,10 @@ final class RequestTable {
       return null;
     }
     if (command != row.command() && command != ANY_COMMAND && row.command() != ANY_COMMAND) {
-      return FirstResult.CONFLICT;
+      return FirstResult.Refusal.CONFLICT;
     }
     byte[] output = outputs.find(row.output());
-    return new FirstResult(
+    return new FirstResult.Executed(
         row.instance(), output == null ? null : output.clone(), isKnown(row, output));
   }
 

@@ -19,9 +19,9 @@ public record SessionResult(Kind kind, long number, @Nullable Object output) {
     OUTPUT_LOST,
     /** The proposal will never be executed. */
     CANCELLED,
-    /** The request id of the proposal is too old; see {@link FirstResult#TOO_OLD}. */
+    /** The request id of the proposal is too old; see {@link FirstResult.Refusal#TOO_OLD}. */
     UNKNOWN,
-    /** Another command has used the request id; see {@link FirstResult#CONFLICT}. Format 8. */
+    /** Another command has used the request id; see {@link FirstResult.Refusal#CONFLICT}. Format 8. */
     CONFLICT,
     /** The sequence number was used, and its result is no longer stored. */
     FORGOTTEN,

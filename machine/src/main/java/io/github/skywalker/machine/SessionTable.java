@@ -216,18 +216,16 @@ final class SessionTable {
     }
 
     private SessionResult resultOf(@Nullable Object output, boolean isKnown) {
-      if (!(output instanceof FirstResult first)) {
+      if (output instanceof FirstResult.Refusal refusal) {
+        return switch (refusal) {
+          case CONFLICT -> SessionResult.of(Kind.CONFLICT);
+          case SKIPPED -> SessionResult.of(Kind.CANCELLED);
+          case TOO_OLD -> new SessionResult(Kind.UNKNOWN, time, null);
+          case AHEAD, TOO_MANY_CALLERS -> new SessionResult(Kind.CANCELLED, time, null);
+        };
+      }
+      if (!(output instanceof FirstResult.Executed first)) {
         return new SessionResult(isKnown ? Kind.EXECUTED : Kind.OUTPUT_LOST, instance, output);
-      }
-      if (first.equals(FirstResult.CONFLICT)) {
-        return SessionResult.of(Kind.CONFLICT);
-      }
-      if (first.equals(FirstResult.SKIPPED)) {
-        return SessionResult.of(Kind.CANCELLED);
-      }
-      if (first.instance() <= 0) {
-        Kind kind = first.equals(FirstResult.TOO_OLD) ? Kind.UNKNOWN : Kind.CANCELLED;
-        return new SessionResult(kind, time, null);
       }
       return new SessionResult(
           first.isOutputKnown() ? Kind.EXECUTED : Kind.OUTPUT_LOST,

@@ -81,7 +81,8 @@ public final class StateMachines {
     this.slots = machines.stream().map(Slot::new).toArray(Slot[]::new);
     for (Slot slot : slots) {
       WakeUpCheck.report(slot.machine);
-      boolean replays = slot.id == feed.machineId(); // Rule O2.
+      // A machine that skipped values would not emit their events again. Rule O2.
+      boolean replays = slot.id == feed.machineId();
       slot.executedUpTo = replays ? 0 : slot.machine.executedUpTo();
     }
     Arrays.sort(slots, Comparator.comparingInt(slot -> slot.id));

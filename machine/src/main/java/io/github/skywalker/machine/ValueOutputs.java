@@ -66,12 +66,12 @@ final class ValueOutputs implements AutoCloseable {
   }
 
   /** Returns the result of a repeated request, with its large output held like any other. */
-  @Nullable FirstResult holdRepeated(@Nullable FirstResult first) {
-    return first != null
+  @Nullable FirstResult holdRepeated(@Nullable FirstResult result) {
+    return result instanceof FirstResult.Executed first
             && first.output() instanceof byte[] bytes
             && bytes.length > HeldBytes.MAX_PLAIN_BYTES
-        ? new FirstResult(first.instance(), holdLarge(bytes), true)
-        : first;
+        ? new FirstResult.Executed(first.instance(), holdLarge(bytes), true)
+        : result;
   }
 
   /**

@@ -47,7 +47,7 @@ final class CallerIdsTest {
   }
 
   private static FirstResult executedAt(long instance) {
-    return new FirstResult(instance, null, true);
+    return new FirstResult.Executed(instance, null, true);
   }
 
   private static byte[] encode(RequestTable some) throws IOException {
@@ -79,21 +79,21 @@ final class CallerIdsTest {
     assertNull(send("a", 2));
     assertNull(send("a", 1), "calls may overtake each other");
     assertNull(send("b", 2));
-    assertEquals(FirstResult.CONFLICT, table.find(RequestId.ofCaller("a", 2), -2, time));
+    assertEquals(FirstResult.Refusal.CONFLICT, table.find(RequestId.ofCaller("a", 2), -2, time));
     loadCheckpoint();
 
     time += RETENTION_MILLIS;
     assertEquals(executedAt(1), send("a", 2));
     assertNull(send("a", 3));
     time++;
-    assertEquals(FirstResult.TOO_OLD, send("a", 2), "the caller is still known");
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("a", 2), "the caller is still known");
     assertNull(send("b", 2), "the caller is forgotten");
   }
 
   @Test
   void anEntryOfAnOlderFormatKeepsItsMeaning() {
     assertEquals(
-        FirstResult.AHEAD, table.find(RequestId.ofCaller("a", 1), RequestTable.ANY_COMMAND, time));
+        FirstResult.Refusal.AHEAD, table.find(RequestId.ofCaller("a", 1), RequestTable.ANY_COMMAND, time));
   }
 
   @Test
@@ -110,7 +110,7 @@ final class CallerIdsTest {
     loadCheckpoint();
 
     time += RETENTION_MILLIS;
-    assertEquals(new FirstResult(2, null, false), send("b", 1));
+    assertEquals(new FirstResult.Executed(2, null, false), send("b", 1));
     time++;
     assertNull(send("b", 1));
   }
@@ -123,8 +123,8 @@ final class CallerIdsTest {
     }
     loadCheckpoint();
 
-    assertEquals(FirstResult.TOO_OLD, send("quiet", 5));
-    assertEquals(FirstResult.TOO_OLD, send("busy", 0));
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("quiet", 5));
+    assertEquals(FirstResult.Refusal.TOO_OLD, send("busy", 0));
     assertEquals(executedAt(3), send("busy", 1));
     assertNull(send("quiet", 6));
   }
@@ -138,7 +138,7 @@ final class CallerIdsTest {
       time++;
       assertNull(send("c" + caller, 1));
     }
-    assertEquals(FirstResult.TOO_MANY_CALLERS, send("new", 1));
+    assertEquals(FirstResult.Refusal.TOO_MANY_CALLERS, send("new", 1));
     assertNull(send("c1", 2), "a known caller continues");
     assertTrue(node.requestPages.heapBytes() < RequestPages.MAX_HEAP_BYTES + (8 << 10));
     long bytes = node.requestPages.heapBytes() + Files.size(directory.resolve("ids"));

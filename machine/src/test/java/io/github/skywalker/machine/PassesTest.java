@@ -204,7 +204,7 @@ final class PassesTest {
           + " "
           + result.number();
     }
-    return output instanceof FirstResult first ? "first in " + first.instance() : "";
+    return output instanceof FirstResult.Executed first ? "first in " + first.instance() : "";
   }
 
   private static List<String> decisions(Object[] outputs) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static io.github.skywalker.machine.RequestTable.ANY_COMMAND;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.jspecify.annotations.Nullable;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.PageFile;
@@ -33,17 +35,19 @@ final class RequestTableTest {
     table.add(request, ANY_COMMAND, NOW, 7, output, true);
   }
 
-  private FirstResult first(RequestId request) {
-    FirstResult found = table.find(request, ANY_COMMAND, NOW);
-    assertNotNull(found);
-    return found;
+  private FirstResult.Executed first(RequestId request) {
+    return executed(table.find(request, ANY_COMMAND, NOW));
+  }
+
+  private static FirstResult.Executed executed(@Nullable FirstResult found) {
+    return assertInstanceOf(FirstResult.Executed.class, found);
   }
 
   @Test
   void aRepeatedRequestGetsTheFirstResult() {
     RequestId request = new RequestId(NOW, 1);
     execute(request, new byte[] {1, 2});
-    FirstResult found = first(request);
+    FirstResult.Executed found = first(request);
     assertEquals(7, found.instance());
     assertArrayEquals(new byte[] {1, 2}, (byte[]) found.output());
     assertTrue(found.isOutputKnown());
@@ -63,10 +67,10 @@ final class RequestTableTest {
   @Test
   void aRequestThatMayBeForgottenIsNotExecuted() {
     long oldest = NOW - RequestTable.RETENTION_MILLIS;
-    assertEquals(FirstResult.TOO_OLD, table.find(new RequestId(oldest - 1, 1), ANY_COMMAND, NOW));
+    assertEquals(FirstResult.Refusal.TOO_OLD, table.find(new RequestId(oldest - 1, 1), ANY_COMMAND, NOW));
     assertNull(table.find(new RequestId(oldest, 1), ANY_COMMAND, NOW));
     long last = NOW + RequestTable.MAX_AHEAD_MILLIS;
-    assertEquals(FirstResult.AHEAD, table.find(new RequestId(last + 1, 1), ANY_COMMAND, NOW));
+    assertEquals(FirstResult.Refusal.AHEAD, table.find(new RequestId(last + 1, 1), ANY_COMMAND, NOW));
     assertNull(table.find(new RequestId(last + 1, 1), ANY_COMMAND, 0), "the group has no time yet");
     assertNull(table.find(new RequestId(last, 1), ANY_COMMAND, NOW));
   }
@@ -81,7 +85,7 @@ final class RequestTableTest {
     RequestId firstKept = new RequestId(NOW - 200_000 + more, more);
     assertFalse(first(firstKept).isOutputKnown(), "all outputs together would use 100 MB");
     assertEquals(7, first(firstKept).instance());
-    assertEquals(FirstResult.TOO_OLD, first(new RequestId(NOW - 200_000 + more - 1, 1)));
+    assertEquals(FirstResult.Refusal.TOO_OLD, table.find(new RequestId(NOW - 200_000 + more - 1, 1), ANY_COMMAND, NOW));
     int newest = RequestTable.MAX_REQUESTS + more - 1;
     assertTrue(first(new RequestId(NOW - 200_000 + newest, newest)).isOutputKnown());
   }
@@ -101,15 +105,15 @@ final class RequestTableTest {
     long kept = 0;
     for (RequestTable group : groups) {
       for (int i = 0; i < 1 << 10; i++) {
-        byte[] output = (byte[]) group.find(new RequestId(NOW, i), ANY_COMMAND, NOW).output();
+        byte[] output = (byte[]) executed(group.find(new RequestId(NOW, i), ANY_COMMAND, NOW)).output();
         kept += output == null ? 0 : output.length;
       }
     }
     assertTrue(kept > 29 << 20 && kept <= 32 << 20, kept + " bytes");
     RequestId request = new RequestId(NOW, 0);
-    assertTrue(groups.get(99).find(request, ANY_COMMAND, NOW).isOutputKnown());
+    assertTrue(executed(groups.get(99).find(request, ANY_COMMAND, NOW)).isOutputKnown());
     for (RequestTable oldest : List.of(groups.get(0), throughCheckpoint(groups.get(0)))) {
-      FirstResult found = oldest.find(request, ANY_COMMAND, NOW);
+      FirstResult.Executed found = executed(oldest.find(request, ANY_COMMAND, NOW));
       assertEquals(7, found.instance(), "the request is not executed again");
       assertFalse(found.isOutputKnown());
     }
@@ -124,10 +128,10 @@ final class RequestTableTest {
     groups.forEach(group -> group.add(request, ANY_COMMAND, NOW, 7, output, true));
     List<RequestTable> knowing =
         groups.stream()
-            .filter(group -> group.find(request, ANY_COMMAND, NOW).isOutputKnown())
+            .filter(group -> executed(group.find(request, ANY_COMMAND, NOW)).isOutputKnown())
             .toList();
     assertEquals(groups.subList(85, 100), knowing);
-    assertEquals(7, groups.get(0).find(request, ANY_COMMAND, NOW).instance());
+    assertEquals(7, executed(groups.get(0).find(request, ANY_COMMAND, NOW)).instance());
     assertTrue(first(new RequestId(NOW, 1)).isOutputKnown());
   }
 
@@ -146,7 +150,7 @@ final class RequestTableTest {
         restarted.add(request, command, NOW, 7, null, false);
         boolean fits = command != ANY_COMMAND || length == Short.MAX_VALUE;
         for (RequestTable read : List.of(throughCheckpoint(written), restarted)) {
-          FirstResult found = read.find(request, command, NOW);
+          FirstResult.Executed found = executed(read.find(request, command, NOW));
           assertEquals(fits, found.isOutputKnown());
           assertArrayEquals(fits ? output : null, (byte[]) found.output());
         }
@@ -171,7 +175,7 @@ final class RequestTableTest {
     for (RequestTable group : List.of(groups.get(0), throughCheckpoint(groups.get(1)))) {
       for (int i = 0; i < requests; i++) {
         assertEquals(
-            i + 1, group.find(new RequestId(NOW + i, i), ANY_COMMAND, NOW + requests).instance());
+            i + 1, executed(group.find(new RequestId(NOW + i, i), ANY_COMMAND, NOW + requests)).instance());
       }
     }
   }
@@ -197,7 +201,7 @@ final class RequestTableTest {
     other.restore(encoded);
     assertArrayEquals(encoded, other.copy(new byte[0]).encode());
     assertArrayEquals(
-        new byte[] {5}, (byte[]) other.find(new RequestId(NOW, 1), ANY_COMMAND, NOW).output());
+        new byte[] {5}, (byte[]) executed(other.find(new RequestId(NOW, 1), ANY_COMMAND, NOW)).output());
     other.restore(null);
     assertTrue(other.isEmpty());
     encoded[0] = 9;
@@ -231,14 +235,14 @@ final class RequestTableTest {
     execute(new RequestId(NOW, 1), null);
     execute(new RequestId(NOW, 2), null);
     RequestTable loaded = throughCheckpoint(table);
-    assertEquals(7, loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW).instance());
-    assertEquals(5, loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW).instance());
-    assertEquals(5, loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR).instance());
+    assertEquals(7, executed(loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW)).instance());
+    assertEquals(5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW)).instance());
+    assertEquals(5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR)).instance());
 
     long later = NOW + YEAR + 2 * RequestTable.RETENTION_MILLIS;
     loaded.add(new RequestId(later, 1), ANY_COMMAND, later, 9, null, true);
     assertEquals(
-        FirstResult.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR));
+        FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR));
   }
 
   @Test
@@ -248,9 +252,9 @@ final class RequestTableTest {
     }
     table.timeWasReset(NOW + 1);
     RequestTable loaded = throughCheckpoint(table);
-    assertEquals(FirstResult.TOO_OLD, loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW + 1));
+    assertEquals(FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW + 1));
     assertEquals(
-        FirstResult.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + 1));
+        FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + 1));
     assertNull(loaded.find(new RequestId(NOW + 3_000, 2), ANY_COMMAND, NOW + 3_000));
   }
 
@@ -261,7 +265,7 @@ final class RequestTableTest {
     table.add(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + YEAR, 6, null, true);
     table.timeWasReset(NOW);
     assertEquals(
-        FirstResult.TOO_OLD, table.find(new RequestId(forgotten, 1), ANY_COMMAND, forgotten));
+        FirstResult.Refusal.TOO_OLD, table.find(new RequestId(forgotten, 1), ANY_COMMAND, forgotten));
     assertNull(table.find(new RequestId(forgotten + 1, 1), ANY_COMMAND, forgotten));
   }
 
@@ -281,7 +285,7 @@ final class RequestTableTest {
       table.timeWasReset(NOW);
     }
     RequestId forgotten = new RequestId(future + 1, RequestTable.MAX_REQUESTS / 2);
-    assertEquals(FirstResult.TOO_OLD, table.find(forgotten, ANY_COMMAND, NOW));
+    assertEquals(FirstResult.Refusal.TOO_OLD, table.find(forgotten, ANY_COMMAND, NOW));
     assertEquals(7, first(new RequestId(future, 0)).instance());
   }
 }

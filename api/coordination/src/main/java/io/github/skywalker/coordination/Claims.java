@@ -155,7 +155,7 @@ final class Claims {
     handOverUnused();
   }
 
-  /** Rule Y3. */
+  /** Hands over each hold that no callback uses any more. Rule Y3. */
   private void handOverUnused() {
     for (Claim claim : List.copyOf(retained)) {
       Hold hold = Objects.requireNonNull(claim.hold);

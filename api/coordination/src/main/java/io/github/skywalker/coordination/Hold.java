@@ -234,7 +234,7 @@ public final class Hold implements AutoCloseable {
     handOverIfQuiet();
   }
 
-  /** Rule Y3. */
+  /** The successor begins at once, so all work must have ended. Rule Y3. */
   private void handOverIfQuiet() {
     if (phase != Phase.HELD && worker == null && runningListeners == 0 && !isHandedOver) {
       isHandedOver = true;

@@ -303,7 +303,7 @@ final class ProcessSession {
     var unused = closed.thenRun(limit::cancel).thenRun(answer);
   }
 
-  /** Rule Y3. */
+  /** The lease is renewed until all callbacks have returned. Rule Y3. */
   private void close() {
     if (isClosed()) {
       return;

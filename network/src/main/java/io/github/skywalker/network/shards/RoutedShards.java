@@ -31,7 +31,8 @@ record RoutedShards(ShardSender sender, String name, Duration timeout, boolean i
     int cluster = sender.counts.cluster();
     return sender
         .creation
-        .createGroup(new Shard(name, 0, count).group(), type, replicas) // Rule G28.
+        // The catalog creates all shards with the first one. Rule G28.
+        .createGroup(new Shard(name, 0, count).group(), type, replicas)
         .thenAccept(id -> sender.counts.learn(name, count, cluster));
   }
 

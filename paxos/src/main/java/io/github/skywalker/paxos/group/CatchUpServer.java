@@ -244,10 +244,12 @@ public final class CatchUpServer {
     Skips skips = group.applier().skips();
     long first = stream.next();
     Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
+    // A replica that returns must hear of the decision first. Rule H14.
     Envelope.Builder envelope =
         MessageCodec.write(to.group, message).toBuilder()
-            .setDecision(DisputeCodec.write(group.life().view().dispute().decision())); // Rule H14.
-    if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) { // Rule K4.
+            .setDecision(DisputeCodec.write(group.life().view().dispute().decision()));
+    // The skips save the learner a failure at their commands. Rule K4.
+    if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) {
       envelope.getLearnedBuilder().setSkips(ByteString.copyFrom(skips.encode()));
     }
     network.send(to.node, Network.Lane.BULK, envelope.build());

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import static io.github.skywalker.util.PrintableCopy.printable;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.ApplyQueue;
@@ -79,14 +80,14 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   private @Nullable CompletableFuture<Void> removal;
 
   /** When the replica needs a tick, as its last step has told. */
-  private long deadline = Grants.NEVER;
+  private long deadline = Times.NEVER;
 
   /*
    * The times of the next timer and of a later one. Timers are not cancelled, because most deadlines
    * are withdrawn or moved before they are due.
    */
-  private long timerAt = Grants.NEVER;
-  private long laterTimerAt = Grants.NEVER;
+  private long timerAt = Times.NEVER;
+  private long laterTimerAt = Times.NEVER;
 
   /** The reason for which the group halts as soon as it starts; null if it can start. */
   private @Nullable String fault;
@@ -598,10 +599,10 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
 
   private void setTimer() {
     long next = deadline;
-    if (next == Grants.NEVER || (timerAt != Grants.NEVER && timerAt - next <= 0)) {
+    if (next == Times.NEVER || (timerAt != Times.NEVER && timerAt - next <= 0)) {
       return; // The present timer fires early enough, and then sets the next one.
     }
-    laterTimerAt = timerAt == Grants.NEVER ? laterTimerAt : timerAt;
+    laterTimerAt = timerAt == Times.NEVER ? laterTimerAt : timerAt;
     timerAt = next;
     loop.at(next, () -> timerFired(next));
   }
@@ -609,12 +610,12 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
   /** Steps the replica if its deadline is over; most deadlines have moved by now. */
   private void timerFired(long at) {
     if (at != timerAt) {
-      laterTimerAt = at == laterTimerAt ? Grants.NEVER : laterTimerAt;
+      laterTimerAt = at == laterTimerAt ? Times.NEVER : laterTimerAt;
       return;
     }
     timerAt = laterTimerAt;
-    laterTimerAt = Grants.NEVER;
-    if (deadline != Grants.NEVER && deadline - clock.nanos() <= 0) {
+    laterTimerAt = Times.NEVER;
+    if (deadline != Times.NEVER && deadline - clock.nanos() <= 0) {
       step(new Event.Tick());
     } else {
       setTimer();
@@ -640,7 +641,7 @@ public final class GroupLoop implements PeerEvents.Subscriber, ChosenVotes.Voter
    */
   void drop(Runnable whenSynced) {
     take(new Event.Drop(), whenSynced);
-    deadline = Grants.NEVER;
+    deadline = Times.NEVER;
   }
 
   /** Completes when the removal is on disk and no machine is called any more. Thread: any. */

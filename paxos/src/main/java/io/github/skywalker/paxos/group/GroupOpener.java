@@ -221,7 +221,7 @@ public final class GroupOpener {
     return opened;
   }
 
-  /** Rule G30. */
+  /** The replica only learns until it has the imported state. Rule G30. */
   private void awaitState(Replica replica, Group opened) throws IOException {
     if (opened.applier().heldUpTo() > 0) {
       throw new IOException(
@@ -412,7 +412,8 @@ public final class GroupOpener {
       Replica replica,
       Group opened)
       throws IOException {
-    boolean trusted = !kept.markers().isLoading(); // Rule C6.
+    // A crash during a load may have left a half-replaced state. Rule C6.
+    boolean trusted = !kept.markers().isLoading();
     // Only a checkpoint replaces a stored state, so the whole log is of no use to such machines.
     long leastCheckpoint = !trusted && opened.applier().heldUpTo() > 0 ? 1 : 0;
     if (hint < kept.markers().unreadable().upTo()) { // The log cannot replace these checkpoints.
@@ -449,7 +450,8 @@ public final class GroupOpener {
         opened.groupLoop().cover(image.instance());
       }
     }
-    if (canFetchLostState(store, replica, opened)) { // Rule H3.
+    // Another member can send the state. Rule H3.
+    if (canFetchLostState(store, replica, opened)) {
       String detail = "no intact checkpoint covers the deleted part of its log";
       opened
           .life()

@@ -59,7 +59,8 @@ final class LifeEffects implements LifeEffect.Handler {
   void carryOut(LifeEffect effect) {
     effect.to(this);
     if (effect instanceof LifeEffect.Changed && life.view().hasStarted()) {
-      announce.run(); // Rule I1.
+      // Heartbeats tell the peers the condition of the state. Rule I1.
+      announce.run();
     }
   }
 

@@ -161,26 +161,24 @@ final class MachineResults implements ApplyListener {
     return fullDisks;
   }
 
-  private static ProposeResult result(FirstResult first) {
-    if (first.equals(FirstResult.SKIPPED)) {
-      return ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
-    }
-    if (first.equals(FirstResult.CONFLICT)) {
-      return ProposeResult.of(Status.CONFLICT, FirstResult.CONFLICT_DETAIL);
-    }
-    if (first.equals(FirstResult.AHEAD)) {
-      return ProposeResult.of(
+  private static ProposeResult refused(FirstResult.Refusal refusal) {
+    return switch (refusal) {
+      case SKIPPED -> ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
+      case CONFLICT -> ProposeResult.of(Status.CONFLICT, FirstResult.CONFLICT_DETAIL);
+      case AHEAD -> ProposeResult.of(
           Status.CANCELLED,
           "the time of the request id lies in the future: set the clock of the client");
-    }
-    if (first.equals(FirstResult.TOO_MANY_CALLERS)) {
-      return CallerRefusals.TOO_MANY;
-    }
-    if (first.equals(FirstResult.TOO_OLD)) {
-      return ProposeResult.of(
+      case TOO_MANY_CALLERS -> CallerRefusals.TOO_MANY;
+      case TOO_OLD -> ProposeResult.of(
           Status.TIMEOUT,
           "the request is too old to be executed, and it is unknown whether an earlier attempt was."
               + " Further attempts with this id get the same answer");
+    };
+  }
+
+  private static ProposeResult result(FirstResult result) {
+    if (!(result instanceof FirstResult.Executed first)) {
+      return refused((FirstResult.Refusal) result);
     }
     return new ProposeResult(
         Status.OK,
@@ -243,7 +241,8 @@ final class MachineResults implements ApplyListener {
       waitAt(Math.min(instance, host.applier().queue().reachedUpTo()), fault);
     } else if (host.applier().machines().hasFailedToLoad() && host.fallBack(instance, why)) {
       return;
-    } else if (fault != null && isEphemeral && host.applier().isLoading()) { // Rule G26.
+    } else if (fault != null && isEphemeral && host.applier().isLoading()) {
+      // A replica that waits keeps its vote. Rule G26.
       waitAt(instance, fault);
     } else {
       life.post(new LifeEvent.ApplyFailed(why));

@@ -23,7 +23,8 @@ record MasterTransfers(ReplicaParts parts, Consumer<Event> core) {
     GroupCopies copies = new GroupCopies(parts);
     List<Integer> hung =
         parts.roles().fullExcept(context.node()).stream().filter(copies::hangs).toList();
-    if (hung.contains(successor) && parts.view().leads()) { // Rule N9.
+    // A master that hangs delivers no messages and wake-ups. Rule N9.
+    if (hung.contains(successor) && parts.view().leads()) {
       ProposeResult refusal =
           ProposeResult.of(
               Status.NOT_CAUGHT_UP,

@@ -123,7 +123,8 @@ final class OutcomeHandler implements Outcome.Handler {
         passedUpTo);
     passedUpTo = outcome.instance();
     Value value = outcome.value();
-    if (parts.isWitness()) { // Rule W2.
+    // A witness executes only the built-in state. Rule W2.
+    if (parts.isWitness()) {
       applier.queue().add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
     } else {
       // Before the value is added: outdated machines must not execute it.

@@ -62,7 +62,7 @@ public final class ProposalCheck {
           + " upgrade, run \"skywalker finalize-upgrade\" or call control().finalizeUpgrade when"
           + " all nodes run the new version";
 
-  /** Rule V7. */
+  /** Such a state may be from another history, and skip new commands. Rule V7. */
   private static final String STATE_IN_DOUBT =
       "the stored state of a machine is ahead of the log of this node, and the group has not"
           + " confirmed it yet";

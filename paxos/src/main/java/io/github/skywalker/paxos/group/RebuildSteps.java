@@ -272,7 +272,8 @@ final class RebuildSteps {
       task.done.complete(null);
       return;
     }
-    boolean isTrusted = effect.keepsFiles() && !kept.markers().isLoading(); // Rule C6.
+    // A crash during a load may have left a half-replaced state. Rule C6.
+    boolean isTrusted = effect.keepsFiles() && !kept.markers().isLoading();
     IntactCheckpoint.Found found =
         IntactCheckpoint.find(
             kept,

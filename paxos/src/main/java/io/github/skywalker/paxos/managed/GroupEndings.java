@@ -261,7 +261,7 @@ final class GroupEndings {
                         name, rows, areShards ? done.getShardsList() : List.of(done.getGroup()))));
   }
 
-  /** Rule G28. */
+  /** A name like that of a shard does not prove that the group is one. Rule G28. */
   private static void requireMarked(String name, CatalogGroup row) {
     if (row.getPurpose() != Purpose.SHARD) {
       throw new NodeException(

@@ -349,7 +349,7 @@ final class Joining {
         .anyMatch(each -> each.getMember().getNode() == resources.nodeId());
   }
 
-  /** Rule J7. */
+  /** After a move of all nodes, only cards have their addresses. Rule J7. */
   private void learnAddresses(NodeCard card) {
     if (!card.getClusterId().equals(cluster.id())) {
       return;
@@ -543,7 +543,8 @@ final class Joining {
       unanswered =
           silent.isEmpty() ? null : "its join address " + silent.get(0) + " has not answered";
       boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
-      if (obstacles.isEmpty() && isFresh && empty.firstKey() == resources.nodeId()) { // Rule J3.
+      // Only the lowest id founds, so that there is one cluster. Rule J3.
+      if (obstacles.isEmpty() && isFresh && empty.firstKey() == resources.nodeId()) {
         found(empty.values());
       } else {
         report(

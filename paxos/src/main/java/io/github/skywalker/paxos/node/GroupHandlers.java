@@ -95,7 +95,8 @@ final class GroupHandlers {
             if (resources.options().managed().isEmpty() || !early.keep(node, message)) {
               refuse(node, "group " + message.getGroup() + " is not open on this node");
             }
-          } else if (group.heartbeats().isStranger(node)) { // Rule M8.
+          } else if (group.heartbeats().isStranger(node)) {
+            // Other founders mean another group with another log. Rule M8.
             refuse(node, "its group " + group.id() + " has other founding members");
           } else {
             handler.received(group, node, message);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node;
 
+import io.github.skywalker.paxos.protocol.Times;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.feed.FullTargets;
@@ -163,7 +164,7 @@ final class HeartbeatLoop {
         () -> {
           beat();
           long wait = grants.waitEnd(clock.nanos());
-          if (wait != Grants.NEVER) {
+          if (wait != Times.NEVER) {
             loop.at(wait, () -> events.givenGrantChanged(PeerEvents.ALL_PEERS));
           }
         });
@@ -308,7 +309,8 @@ final class HeartbeatLoop {
     if (!tieBreaker.withdrawalsOf(node).isEmpty()) {
       encoded = HeartbeatCodec.withWithdrawals(encoded, tieBreaker.withdrawalsOf(node));
     }
-    network.sendFirst(node, peers.admission.addRefusals(encoded)); // Rule S1.
+    // The peers hear which nodes this one has refused. Rule S1.
+    network.sendFirst(node, peers.admission.addRefusals(encoded));
   }
 
   private void collectChanges() {
@@ -544,7 +546,7 @@ final class HeartbeatLoop {
   /** Sets the timer that wakes the groups when the next grant ends. */
   private void setLapseTimer() {
     long next = grants.nextLapse();
-    if (next == Grants.NEVER || (lapse != null && lapseAt - next <= 0)) {
+    if (next == Times.NEVER || (lapse != null && lapseAt - next <= 0)) {
       return; // The present timer fires early enough, and then sets the next one.
     }
     if (lapse != null) {

@@ -167,7 +167,7 @@ final class ReplaySource implements Closeable {
     return execution;
   }
 
-  /** Rule K5. */
+  /** A checkpoint between a command and its skip may contain the command. Rule K5. */
   private void requireUsable(SavedCheckpoint saved, Skips skips) throws IOException {
     if (skips.span(saved.image().instance())) {
       throw new IOException(

@@ -461,8 +461,9 @@ public final class StagedCheckpoint {
     disk.syncDirectory(directory);
     CheckpointManifest content = requireNonNull(manifest);
     long copiedBytes = checkpoints.mutableBytes(directory, content);
+    // A repair replaces a damaged checkpoint of the same instance. Rule H3.
     checkpoints.seal(
-        directory, content, copiedBytes, same -> checkpoints.markers().isDamaged()); // Rule H3.
+        directory, content, copiedBytes, same -> checkpoints.markers().isDamaged());
     return true;
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.health;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
@@ -640,7 +641,7 @@ public final class HealthCheck {
           + " the witness has deleted them: start another full member, or recover the group"
           + others;
     }
-    return grants.waitEnd(now) != Grants.NEVER
+    return grants.waitEnd(now) != Times.NEVER
         ? "no master; after its restart, this node waits for the end of the last lease" + others
         : "no master is elected yet" + others;
   }

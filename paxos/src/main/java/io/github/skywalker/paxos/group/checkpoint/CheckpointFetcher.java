@@ -322,7 +322,8 @@ public final class CheckpointFetcher {
     long roundTrip = network.flow().roundTripNanos(from);
     long now = clock.nanos();
     while (askedFile <= files) {
-      long size = into.lacks(askedFile) ? into.sizeOf(askedFile) : 0; // Rule C11.
+      // Files that this node has are linked, and not fetched. Rule C11.
+      long size = into.lacks(askedFile) ? into.sizeOf(askedFile) : 0;
       if (askedOffset < size) {
         int length = (int) Math.min(window.nextLength(roundTrip, now), size - askedOffset);
         if (length == 0) {

@@ -119,7 +119,8 @@ public final class CheckpointSender {
    * @param mayLackRoom whether the node asks for a list of files, and is short of space
    * @return the number of bytes that were read
    */
-  public long wanted(int node, PieceWanted wanted, boolean mayLackRoom) { // Rule C7.
+  public long wanted(int node, PieceWanted wanted, boolean mayLackRoom) {
+    // The sender remembers no transfers. Rule C7.
     CheckpointName name = wanted.getName();
     if (!checkpoints.instances().contains(name.getInstance())) {
       gone(node, name);

@@ -77,7 +77,8 @@ public final class IntactCheckpoint {
       throws IOException {
     if (checkpoints.markers().isDamaged()
         || checkpoints.markers().unreadable().replacementIn(checkpoints) < logBeginsAfter) {
-      checkpoints.markers().noteUnreadable(UnreadableCheckpoints.NONE); // Rule C27.
+      // Nothing else leads to the state, so it is tried again. Rule C27.
+      checkpoints.markers().noteUnreadable(UnreadableCheckpoints.NONE);
     }
     UnreadableCheckpoints unreadable = checkpoints.markers().unreadable();
     List<Long> instances =

@@ -176,11 +176,13 @@ public final class LogCleaner {
   }
 
   private void clean(long covered) {
-    long upTo = Math.min(covered, replica.deletableUpTo()); // Rule C3.
+    // A node that lags must find a log or a checkpoint. Rule C3.
+    long upTo = Math.min(covered, replica.deletableUpTo());
     if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
       return;
     }
-    if (!replica.areCheckpointsIntact()) { // Rules C26, C27.
+    // The log may be the only way to the state. Rules C26, C27.
+    if (!replica.areCheckpointsIntact()) {
       return;
     }
     Invariant.check(

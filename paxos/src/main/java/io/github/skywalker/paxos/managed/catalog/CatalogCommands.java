@@ -101,7 +101,8 @@ public final class CatalogCommands {
       return refusal(
           Status.UNAVAILABLE, "the cluster has " + MAX_NODES + " nodes, which is the limit");
     }
-    if (before == null) { // Rule J4.
+    // A new node at a known address replaces a node that has lost its disk. Rule J4.
+    if (before == null) {
       state
           .nodes()
           .filter(old -> isAt(old, node))

@@ -293,7 +293,8 @@ public final class PeerAdmission implements Admission {
     StartRecord start = hello.getStart();
     if (!cluster.id().isEmpty()
         && !start.getClusterId().isEmpty()
-        && !start.getClusterId().equals(cluster.id())) { // Rule J2.
+        && !start.getClusterId().equals(cluster.id())) {
+      // Two clusters use the same group ids. Rule J2.
       return Verdict.refused(
           RefusalKind.OTHER_REASON, "it belongs to another managed cluster with the same name");
     }
@@ -311,7 +312,8 @@ public final class PeerAdmission implements Admission {
               + " is finalized: start it with a version that reads this format");
     }
     PeerRecord known = directory.peer(hello.getNodeId());
-    if (known != null && !known.hasDataId(hello.getDataId().toByteArray())) { // Rule S1.
+    // A new directory lacks the votes of the former one. Rule S1.
+    if (known != null && !known.hasDataId(hello.getDataId().toByteArray())) {
       return Verdict.refused(RefusalKind.OTHER_DIRECTORY, OTHER_DIRECTORY);
     }
     if (known != null && known.start() != 0 && known.start() != start.getId()) {
@@ -362,7 +364,7 @@ public final class PeerAdmission implements Admission {
   }
 
   private static Verdict secondProcess(int node) {
-    // Rule S2.
+    // Two processes with one id would vote twice. Rule S2.
     return Verdict.refused(
         RefusalKind.SECOND_PROCESS, "another process with the id " + node + " is running");
   }

@@ -262,7 +262,8 @@ public final class PeerDirectory {
     tellMembers();
     Map<Integer, Question> open = new HashMap<>();
     int asked = 0;
-    for (int group : lost.nextRound()) { // Rule M7.
+    for (int group : lost.nextRound()) {
+      // These groups reach none of their known members. Rule M7.
       Question before = questions.get(group);
       if (asked < MAX_ASKED && (before == null || before.at - now <= 0)) {
         long pause =

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node.peers;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
@@ -32,7 +33,7 @@ public record StoredLease(NodeOptions options, NodeStorage storage, Clock clock)
   /** Lowers the stored lease to that of this boot, once all earlier leases have run out. */
   public void shortenLater(Grants grants, RunLoop background) {
     long wait = grants.waitEnd(clock.nanos());
-    if (wait != Grants.NEVER) {
+    if (wait != Times.NEVER) {
       background.at(wait, this::shorten);
     }
   }

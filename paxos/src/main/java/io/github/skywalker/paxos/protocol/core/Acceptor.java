@@ -380,7 +380,7 @@ final class Acceptor {
 
     Invariant.check(ballot.equals(promised), "A vote in a ballot that is not the promised one");
     Invariant.check(!isSuspended(), "A vote of an acceptor that is suspended");
-    // Rule A3.
+    // Another value for a chosen instance is of a ballot that cannot win. Rule A3.
     if (!instances.isChosen(instance) && !isVotedFor(ballot, instance, value)) {
       out.overwrite(instances.get(instance), value);
       instances.accept(instance, ballot, value);

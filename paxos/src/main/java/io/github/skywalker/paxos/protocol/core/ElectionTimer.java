@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
@@ -36,8 +37,8 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   private Ballot seen;
   private long round;
-  private long at = Grants.NEVER;
-  private long demandedUntil = Grants.NEVER;
+  private long at = Times.NEVER;
+  private long demandedUntil = Times.NEVER;
 
   /** The delay before the first canvass; -1 if it is random, or was used. */
   private long firstDelay = -1;
@@ -146,7 +147,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** Sets a time to contend, after a random delay, unless one is set. */
   void ensureSet(long now) {
-    if (at == Grants.NEVER) {
+    if (at == Times.NEVER) {
       at = now + (firstDelay >= 0 && seen.isZero() ? firstDelay : delay());
       firstDelay = -1;
       awaitedUntil = now + options.leaseNanos();
@@ -155,7 +156,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** Sets a time to contend, unless one is set. */
   void ensureSet(long nanos, long now) {
-    if (at == Grants.NEVER) {
+    if (at == Times.NEVER) {
       at = now + nanos;
     }
   }
@@ -167,12 +168,12 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** Clears the time to contend. */
   void stop() {
-    at = Grants.NEVER;
+    at = Times.NEVER;
     awaited = 0;
   }
 
   boolean isDue(long now) {
-    return at != Grants.NEVER && at - now <= 0;
+    return at != Times.NEVER && at - now <= 0;
   }
 
   long deadline() {
@@ -185,7 +186,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
   }
 
   boolean isDemanded(long now) {
-    return demandedUntil != Grants.NEVER && demandedUntil - now > 0;
+    return demandedUntil != Times.NEVER && demandedUntil - now > 0;
   }
 
   /** Sets the task that steps the replica when this group may contend after it has waited. */
@@ -214,7 +215,7 @@ final class ElectionTimer implements ElectionLimit.Candidate {
 
   /** Whether this node waits for its time to contend, or for the {@link ElectionLimit}. */
   boolean isWaiting() {
-    return at != Grants.NEVER || waits;
+    return at != Times.NEVER || waits;
   }
 
   /** A request waits for the election, so the group need not wait for idle ones. */

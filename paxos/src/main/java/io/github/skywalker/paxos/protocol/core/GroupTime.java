@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
@@ -34,8 +35,8 @@ final class GroupTime {
    */
   private long last;
 
-  /** When {@link #last} was the time of the group; {@link Grants#NEVER} if that is unknown. */
-  private long lastAt = Grants.NEVER;
+  /** When {@link #last} was the time of the group; {@link Times#NEVER} if that is unknown. */
+  private long lastAt = Times.NEVER;
 
   /** The instance after which a machine has asked to be called. */
   private long askedAfter;
@@ -46,7 +47,7 @@ final class GroupTime {
   /** The last instance to which this node has given a time. */
   private long lastInstance;
 
-  private long lastGivenAt = Grants.NEVER;
+  private long lastGivenAt = Times.NEVER;
 
   private long pauseNanos = MIN_PAUSE_NANOS;
 
@@ -66,11 +67,12 @@ final class GroupTime {
     boolean isReset = Timestamp.era(state.time()) != era;
     if (isReset) {
       era = Timestamp.era(state.time());
-      clocks.timeWasReset(time); // Rule T1.
+      // The node may now follow a jump of its clock at once. Rule T1.
+      clocks.timeWasReset(time);
     }
     if (isReset || time > last) {
       last = time;
-      lastAt = now == 0 ? Grants.NEVER : now;
+      lastAt = now == 0 ? Times.NEVER : now;
     }
   }
 
@@ -112,7 +114,7 @@ final class GroupTime {
     if (last == 0) {
       return clocks.earliest(self, voters.nodes(), own, now);
     }
-    lastAt = lastAt == Grants.NEVER ? now : lastAt; // The log was replayed at an unknown time.
+    lastAt = lastAt == Times.NEVER ? now : lastAt; // The log was replayed at an unknown time.
     long passed = Math.max(0, now - lastAt) / NANOS_PER_MILLI;
     // Rule T2. At half the speed, the clocks catch up with a group that is a little ahead.
     boolean isNear = agrees && last - own <= WallClocks.MAX_STEP_MILLIS;
@@ -125,9 +127,9 @@ final class GroupTime {
     if (time == 0) {
       return 0;
     }
-    if (time > last || lastAt == Grants.NEVER) {
+    if (time > last || lastAt == Times.NEVER) {
       // Only whole milliseconds have passed for the group. The rest counts for the next value.
-      long passed = lastAt == Grants.NEVER ? 0 : (time - last) * NANOS_PER_MILLI;
+      long passed = lastAt == Times.NEVER ? 0 : (time - last) * NANOS_PER_MILLI;
       long rest = now - lastAt - passed; // Negative after a step forward of the clocks.
       lastAt = passed > 0 && rest >= 0 && rest < NANOS_PER_MILLI ? lastAt + passed : now;
       last = time;
@@ -140,23 +142,23 @@ final class GroupTime {
   /** Whether a value is needed now, because a machine wants to be called. */
   boolean isWakeUpDue(Voters voters, long now) {
     long deadline = wakeUpDeadline(voters, now);
-    return deadline != Grants.NEVER && deadline - now <= 0;
+    return deadline != Times.NEVER && deadline - now <= 0;
   }
 
   /**
-   * When a value is needed, because a machine wants to be called. {@link Grants#NEVER} if no
+   * When a value is needed, because a machine wants to be called. {@link Times#NEVER} if no
    * machine does, or a value is on its way that causes the call.
    */
   long wakeUpDeadline(Voters voters, long now) {
     if (wakeUpAt == Long.MAX_VALUE || (lastInstance > askedAfter && last >= wakeUpAt)) {
-      return Grants.NEVER;
+      return Times.NEVER;
     }
     long time = present(voters, now);
     if (time == 0) {
-      return Grants.NEVER; // The group is stepped when more clocks are known.
+      return Times.NEVER; // The group is stepped when more clocks are known.
     }
     long millis = Math.min(Math.max(0, wakeUpAt - time), Integer.MAX_VALUE);
     long due = now + millis * NANOS_PER_MILLI;
-    return lastGivenAt == Grants.NEVER ? due : Math.max(due, lastGivenAt + pauseNanos);
+    return lastGivenAt == Times.NEVER ? due : Math.max(due, lastGivenAt + pauseNanos);
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -182,7 +183,7 @@ final class Handover {
 
   long deadline() {
     Asked pending = asked;
-    return pending == null ? Grants.NEVER : pending.deadline;
+    return pending == null ? Times.NEVER : pending.deadline;
   }
 
   /** Whether the deadline of the hand-over has passed. */

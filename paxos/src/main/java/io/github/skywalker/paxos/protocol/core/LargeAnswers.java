@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class LargeAnswers {
    * The last large answer to a node.
    *
    * @param leftAt when it was first asked for again, by when it has left the step and the wait for
-   *     the log; {@link Grants#NEVER} if it was not
+   *     the log; {@link Times#NEVER} if it was not
    */
   private record Answer(Object subject, long leftAt) {}
 
@@ -42,7 +43,7 @@ final class LargeAnswers {
         return false;
       }
     }
-    last.put(node, new Answer(subject, Grants.NEVER));
+    last.put(node, new Answer(subject, Times.NEVER));
     return true;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,10 @@ final class LeaseMonitor {
   private boolean awaitsOpening;
 
   /** When the ballot ends if it has no live lease until then. */
-  private long checkAt = Grants.NEVER;
+  private long checkAt = Times.NEVER;
 
-  /** Since when the ballot has had no live lease; {@link Grants#NEVER} if it has one. */
-  private long withoutSince = Grants.NEVER;
+  /** Since when the ballot has had no live lease; {@link Times#NEVER} if it has one. */
+  private long withoutSince = Times.NEVER;
 
   LeaseMonitor(long leaseNanos, long retryNanos, Lease lease, StepOutput out) {
     this.leaseNanos = leaseNanos;
@@ -36,8 +37,8 @@ final class LeaseMonitor {
 
   /** The ballot has ended. */
   void end() {
-    checkAt = Grants.NEVER;
-    withoutSince = Grants.NEVER;
+    checkAt = Times.NEVER;
+    withoutSince = Times.NEVER;
     awaitsOpening = false;
     asking = null;
   }
@@ -58,7 +59,7 @@ final class LeaseMonitor {
    * settled, unless the lease needs them to continue.
    */
   boolean needsGrants(Voters voters, boolean areSettled, long now) {
-    if ((withoutSince == Grants.NEVER) == (lease.confirmedNanos(now) == 0)) {
+    if ((withoutSince == Times.NEVER) == (lease.confirmedNanos(now) == 0)) {
       return true;
     }
     for (int node : voters.nodes()) {
@@ -114,9 +115,9 @@ final class LeaseMonitor {
    */
   void watch(long now) {
     if (lease.wasLiveRecently(now)) {
-      withoutSince = Grants.NEVER;
-      checkAt = Grants.NEVER;
-    } else if (withoutSince == Grants.NEVER) {
+      withoutSince = Times.NEVER;
+      checkAt = Times.NEVER;
+    } else if (withoutSince == Times.NEVER) {
       withoutSince = now;
       checkAt = now + leaseNanos;
     }
@@ -124,12 +125,12 @@ final class LeaseMonitor {
 
   /** Whether the lease is not live, or waits for a member to open the group. */
   boolean isWaiting() {
-    return awaitsOpening || withoutSince != Grants.NEVER;
+    return awaitsOpening || withoutSince != Times.NEVER;
   }
 
   /** Whether the ballot has had no live lease for the length of a lease. */
   boolean hasExpired(long now) {
-    return withoutSince != Grants.NEVER && now - withoutSince >= leaseNanos;
+    return withoutSince != Times.NEVER && now - withoutSince >= leaseNanos;
   }
 
   /** Whether it is time to ask again for missing confirmations. */

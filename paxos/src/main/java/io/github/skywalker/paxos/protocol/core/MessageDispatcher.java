@@ -125,7 +125,8 @@ final class MessageDispatcher implements Message.Handler {
       acceptor.canvass(from, asked, now);
       Phase2 present = proposer.phase2();
       if (present != null) {
-        present.canvassed(from); // Rule A7.
+        // The candidate may have missed the election. Rule A7.
+        present.canvassed(from);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
@@ -96,7 +97,7 @@ final class OwnEntries {
   private long onTheWayBytes;
   private long nextSequence = 1;
   private long lastDeadline = Long.MIN_VALUE;
-  private long nextDeadline = Grants.NEVER;
+  private long nextDeadline = Times.NEVER;
 
   /** Whether an entry of this process was executed from the log since its start. */
   private boolean seenInLog;
@@ -133,7 +134,7 @@ final class OwnEntries {
                 proposal.checks()));
     add(added);
     pendingBytes += added.bytes;
-    nextDeadline = nextDeadline == Grants.NEVER ? deadline : sooner(nextDeadline, deadline);
+    nextDeadline = nextDeadline == Times.NEVER ? deadline : sooner(nextDeadline, deadline);
   }
 
   private void add(Pending added) {
@@ -161,7 +162,7 @@ final class OwnEntries {
     }
     if (first == null) {
       last = null;
-      nextDeadline = Grants.NEVER;
+      nextDeadline = Times.NEVER;
       lastDeadline = Long.MIN_VALUE;
     }
   }
@@ -315,12 +316,12 @@ final class OwnEntries {
 
   /** Replaces late proposals by tombstones, and reports late tombstones. Rule E4. */
   void due(long now) {
-    if (nextDeadline == Grants.NEVER || nextDeadline - now > 0) {
+    if (nextDeadline == Times.NEVER || nextDeadline - now > 0) {
       return;
     }
     boolean changed = false;
     boolean earlierWaits = false;
-    long next = Grants.NEVER;
+    long next = Times.NEVER;
     long reportAt = now;
     for (Pending each = first; each != null; each = each.next) {
       if (each.stage == Stage.WANTED && each.deadline - now <= 0) {
@@ -342,7 +343,7 @@ final class OwnEntries {
       }
       if (each.stage != Stage.REPORTED) {
         earlierWaits = true;
-        next = next == Grants.NEVER ? each.deadline : sooner(next, each.deadline);
+        next = next == Times.NEVER ? each.deadline : sooner(next, each.deadline);
       }
       if (each.stage == Stage.WANTED) {
         break; // Later entries have no earlier deadlines.
@@ -374,6 +375,6 @@ final class OwnEntries {
     size = 0;
     pendingBytes = 0;
     onTheWayBytes = 0;
-    nextDeadline = Grants.NEVER;
+    nextDeadline = Times.NEVER;
   }
 }

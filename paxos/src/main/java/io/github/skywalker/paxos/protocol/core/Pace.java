@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 
 /**
@@ -27,7 +28,7 @@ final class Pace {
   private final int perRoundTrip;
 
   private long begunAt;
-  private long deadline = Grants.NEVER;
+  private long deadline = Times.NEVER;
 
   Pace(Distance distance, int maxOpen) {
     this.distance = distance;
@@ -44,25 +45,25 @@ final class Pace {
       return false;
     }
     long at = begunAt + Math.max(MIN_PAUSE_NANOS, distance.toMajority(voters, now) / perRoundTrip);
-    deadline = at - now > 0 ? at : Grants.NEVER;
-    return deadline == Grants.NEVER;
+    deadline = at - now > 0 ? at : Times.NEVER;
+    return deadline == Times.NEVER;
   }
 
   /** A round has begun. */
   void begun(long now) {
     begunAt = now;
-    deadline = Grants.NEVER;
+    deadline = Times.NEVER;
   }
 
-  /** When a round that waits may begin; {@link Grants#NEVER} if none waits for that. */
+  /** When a round that waits may begin; {@link Times#NEVER} if none waits for that. */
   long deadline() {
     return deadline;
   }
 
   /** Ends a pause that is over. The caller then asks {@link #allows} again, in the same step. */
   void due(long now) {
-    if (deadline != Grants.NEVER && deadline - now <= 0) {
-      deadline = Grants.NEVER;
+    if (deadline != Times.NEVER && deadline - now <= 0) {
+      deadline = Times.NEVER;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.ProposeCallback;
@@ -217,7 +218,8 @@ final class PendingChanges {
       Value value, boolean force, Map<Integer, Long> chosenAt, long caughtUpFrom) {
     Value.Change change = value.change();
     Membership now = state.membership();
-    if (change.expected() != now.version()) { // Rule M1.
+    // A change that is proposed twice must take effect only once. Rule M1.
+    if (change.expected() != now.version()) {
       return Optional.of(
           new Refusal(
               Status.CONFLICT,
@@ -245,12 +247,14 @@ final class PendingChanges {
       }
     }
     List<Integer> full = MemberRoles.of(next.get(), isWitness).full();
-    if (full.isEmpty()) { // Rule W2.
+    // Only a full member can lead. Rule W2.
+    if (full.isEmpty()) {
       return Optional.of(
           new Refusal(Status.CONFLICT, "the change leaves only witnesses, which cannot lead"));
     }
     int ready = next.get().members().size() - behind.size();
-    if (!force && ready < next.get().majority()) { // Rule M4.
+    // The group could choose nothing after the change. Rule M4.
+    if (!force && ready < next.get().majority()) {
       return Optional.of(
           new Refusal(
               Status.NOT_CAUGHT_UP,
@@ -319,7 +323,7 @@ final class PendingChanges {
       return next; // Saves an iterator in each step.
     }
     for (Own each : own.values()) {
-      next = next == Grants.NEVER || each.deadline - next < 0 ? each.deadline : next;
+      next = next == Times.NEVER || each.deadline - next < 0 ? each.deadline : next;
     }
     return next;
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
@@ -61,7 +62,7 @@ final class Phase2 {
   /** The values that Phase 1 has reported; null when all are proposed again. */
   private @Nullable ReportedValues reported;
 
-  /** When the leases of all lower ballots have ended; {@link Grants#NEVER} once they have. */
+  /** When the leases of all lower ballots have ended; {@link Times#NEVER} once they have. */
   private long delayedUntil;
 
   /** Null if the group has no election, or the entry is proposed. */
@@ -77,7 +78,7 @@ final class Phase2 {
   private long announcedUpTo;
 
   /** When a value is needed for a machine that wants to be called. */
-  private long wakeUpAt = Grants.NEVER;
+  private long wakeUpAt = Times.NEVER;
 
   /** Whether an Accept was sent since the last call of {@link #announce}. */
   private boolean acceptSent;
@@ -86,7 +87,7 @@ final class Phase2 {
    * Begins when Phase 1 is complete.
    *
    * @param masterEntry the first own value, Rule L9; null in a group without election
-   * @param delayedUntil when the leases of all lower ballots end; {@link Grants#NEVER} if they have
+   * @param delayedUntil when the leases of all lower ballots end; {@link Times#NEVER} if they have
    */
   Phase2(
       Phase1 phase1,
@@ -192,7 +193,7 @@ final class Phase2 {
     return markedBatch(batch, now);
   }
 
-  /** Rules C15, O9. */
+  /** Marks full disks and targets in the batch, so that all replicas refuse alike. Rules C15, O9. */
   private Value markedBatch(List<Entry> entries, long now) {
     return Value.batch(
         entries, time.give(window.next(), voters, now), shortages.marksFor(voters.nodes()));
@@ -201,14 +202,14 @@ final class Phase2 {
   /** Returns true once, when the wait for the leases of lower ballots is over. Rule F3. */
   boolean endsDelay(Lease lease, long now) {
     boolean ends =
-        delayedUntil != Grants.NEVER && (delayedUntil - now <= 0 || lease.isConfirmedByAll());
-    delayedUntil = ends ? Grants.NEVER : delayedUntil;
+        delayedUntil != Times.NEVER && (delayedUntil - now <= 0 || lease.isConfirmedByAll());
+    delayedUntil = ends ? Times.NEVER : delayedUntil;
     return ends;
   }
 
   /** Whether a change may be proposed. The new members would not know of an earlier lease. */
   private boolean mayChange() {
-    return delayedUntil == Grants.NEVER;
+    return delayedUntil == Times.NEVER;
   }
 
   /** Returns the next change to propose, or null. Rule M2. */
@@ -330,17 +331,17 @@ final class Phase2 {
 
   /** Finds out when a machine wants to be called. Rule T3. */
   void planWakeUp(boolean mayTakeNew, long now) {
-    long due = mayTakeNew ? time.wakeUpDeadline(voters, now) : Grants.NEVER;
+    long due = mayTakeNew ? time.wakeUpDeadline(voters, now) : Times.NEVER;
     // If the call is due already, the window is full, so the timer waits for a short pause.
-    wakeUpAt = due == Grants.NEVER ? due : Math.max(due, now + GroupTime.MIN_PAUSE_NANOS);
+    wakeUpAt = due == Times.NEVER ? due : Math.max(due, now + GroupTime.MIN_PAUSE_NANOS);
   }
 
   /** Whether a clock that has become known can bring a value forward. Rules T1, T3. */
   boolean needsClocks(long now) {
     long due = time.wakeUpDeadline(voters, now);
     return entryQueues.hasMore()
-        || (due != Grants.NEVER
-            && (wakeUpAt == Grants.NEVER || wakeUpAt - due > 2 * GroupTime.MIN_PAUSE_NANOS));
+        || (due != Times.NEVER
+            && (wakeUpAt == Times.NEVER || wakeUpAt - due > 2 * GroupTime.MIN_PAUSE_NANOS));
   }
 
   long deadline() {

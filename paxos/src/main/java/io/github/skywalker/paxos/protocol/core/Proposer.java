@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -399,7 +400,7 @@ final class Proposer {
     return new Phase2(
         completed,
         masterEntry,
-        delay == 0 ? Grants.NEVER : now + delay,
+        delay == 0 ? Times.NEVER : now + delay,
         replica,
         acceptor,
         learner,
@@ -631,7 +632,7 @@ final class Proposer {
     } else if (phase2 != null) {
       return Math.min(phase2.deadline(), leaseMonitor.deadline());
     }
-    return phase == Phase.IDLE ? electionTimer.deadline() : Grants.NEVER;
+    return phase == Phase.IDLE ? electionTimer.deadline() : Times.NEVER;
   }
 
   void due(long now) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
@@ -477,11 +478,11 @@ public final class Replica {
     return requests.forwarder().leading(acceptor);
   }
 
-  /** When {@link Event.Tick} has to come; {@link Grants#NEVER} if it need not. */
+  /** When {@link Event.Tick} has to come; {@link Times#NEVER} if it need not. */
   @NotInlined
   public long nextDeadline() {
     if (haltReason != null) {
-      return Grants.NEVER;
+      return Times.NEVER;
     }
     long next = Math.min(proposer.deadline(), learner.deadline());
     next = Math.min(next, Math.min(releases.deadline(), requests.deadline()));

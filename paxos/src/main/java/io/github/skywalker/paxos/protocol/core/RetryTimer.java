@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,8 +25,8 @@ final class RetryTimer {
   private final long periodNanos;
   private final StepOutput out;
   private final Supplier<IntStream> receivers;
-  private long at = Grants.NEVER;
-  private long probeAt = Grants.NEVER;
+  private long at = Times.NEVER;
+  private long probeAt = Times.NEVER;
   private int doublings;
 
   /** When the messages were sent, or the last progress was made. */
@@ -57,7 +58,7 @@ final class RetryTimer {
 
   /** Like {@link #at}, for a timer that may be absent. */
   static long deadlineOf(@Nullable RetryTimer timer) {
-    return timer == null ? Grants.NEVER : timer.at();
+    return timer == null ? Times.NEVER : timer.at();
   }
 
   /** Starts the first pause: a message was sent, or there was progress. */
@@ -69,7 +70,7 @@ final class RetryTimer {
 
   /** Starts the first pause unless the timer runs. */
   void ensure(long now) {
-    if (at == Grants.NEVER) {
+    if (at == Times.NEVER) {
       start(now);
     }
   }
@@ -94,8 +95,8 @@ final class RetryTimer {
   }
 
   void stop() {
-    at = Grants.NEVER;
-    probeAt = Grants.NEVER;
+    at = Times.NEVER;
+    probeAt = Times.NEVER;
     doublings = 0;
     repeatedAt = null;
   }
@@ -104,17 +105,17 @@ final class RetryTimer {
     long pause = periodNanos << doublings;
     long roundTrip = out.deliveries().roundTripNanos();
     at = now + pause + 2 * roundTrip;
-    probeAt = out.deliveries() == Deliveries.UNKNOWN ? Grants.NEVER : now + pause / 2;
+    probeAt = out.deliveries() == Deliveries.UNKNOWN ? Times.NEVER : now + pause / 2;
   }
 
   /** Whether the pause is over. If it is, the next one begins. */
   boolean due(long now) {
-    if (probeAt != Grants.NEVER && probeAt - now <= 0) {
+    if (probeAt != Times.NEVER && probeAt - now <= 0) {
       at += now - probeAt; // A late probe gets the same time to return.
-      probeAt = Grants.NEVER;
+      probeAt = Times.NEVER;
       receivers.get().forEach(out::probe);
     }
-    if (at == Grants.NEVER || at - now > 0) {
+    if (at == Times.NEVER || at - now > 0) {
       return false;
     }
     doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
@@ -146,7 +147,7 @@ final class RetryTimer {
 
   /** See {@link Deliveries#isAnswerComing}. */
   boolean isAnswerComing(int node) {
-    return at != Grants.NEVER && out.deliveries().isAnswerComing(node, leftAt(node));
+    return at != Times.NEVER && out.deliveries().isAnswerComing(node, leftAt(node));
   }
 
   /** A time at which the last message to a node has left its step. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.heartbeats;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.util.NodeIds;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * synchronized. Thread: any.
  */
 public final class Grants {
-
-  /** Stands for a time that never comes. Check for it before subtracting times. */
-  public static final long NEVER = Long.MAX_VALUE;
 
   private static final int MAX_SHARED_BOOTS = 64;
 
@@ -259,12 +257,12 @@ public final class Grants {
     return waitUntil;
   }
 
-  /** The end of the waiting time after a restart; {@link #NEVER} if it is over. */
+  /** The end of the waiting time after a restart; {@link Times#NEVER} if it is over. */
   public synchronized long waitEnd(long now) {
-    return left(waitUntil, now) > 0 ? waitUntil : NEVER;
+    return left(waitUntil, now) > 0 ? waitUntil : Times.NEVER;
   }
 
-  /** When the next grant runs out, given or held; {@link #NEVER} if all have. */
+  /** When the next grant runs out, given or held; {@link Times#NEVER} if all have. */
   public synchronized long nextLapse() {
     long next = nextLapse(given.values());
     for (List<Held> each : held.values()) {
@@ -274,7 +272,7 @@ public final class Grants {
   }
 
   private static long nextLapse(Collection<? extends Timed> grants) {
-    long next = NEVER;
+    long next = Times.NEVER;
     for (Timed grant : grants) {
       if (!grant.lapsed) {
         next = Math.min(next, grant.until);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.heartbeats;
 
+import io.github.skywalker.paxos.protocol.Times;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +146,7 @@ public final class Heartbeats {
     /**
      * When the last heartbeat with many groups was sent; NEVER if it or a later one was answered.
      */
-    long manyAt = Grants.NEVER;
+    long manyAt = Times.NEVER;
 
     long refreshAt;
     int masterPriority;
@@ -347,7 +348,7 @@ public final class Heartbeats {
   }
 
   private Heartbeat beat(Peer peer, long now) {
-    if (peer.manyAt != Grants.NEVER) {
+    if (peer.manyAt != Times.NEVER) {
       return new Heartbeat(now, WITHHELD, List.of(), List.of(), masterPriority, links, masters);
     }
     if (peer.refreshAt - now <= 0) {
@@ -401,8 +402,8 @@ public final class Heartbeats {
     if (!sane) {
       return false;
     }
-    if (peer != null && peer.manyAt != Grants.NEVER && grant.sentNanos() - peer.manyAt >= 0) {
-      peer.manyAt = Grants.NEVER;
+    if (peer != null && peer.manyAt != Times.NEVER && grant.sentNanos() - peer.manyAt >= 0) {
+      peer.manyAt = Times.NEVER;
     }
     if (peer != null && grant.changeNumber() <= groups.lastNumber()) {
       peer.acknowledged = Math.max(peer.acknowledged, grant.changeNumber());

@@ -23,7 +23,8 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
       return StateCondition.FAULTY;
     } else if (life.isInDispute() && life.isWaiting()) {
       return StateCondition.WAITING_IN_DISPUTE;
-    } else if (life.isInDispute() || life.dispute().waiters().hasSilentOne()) { // Rule K7.
+    } else if (life.isInDispute() || life.dispute().waiters().hasSilentOne()) {
+      // The silent replica that waits may have the only right state. Rule K7.
       return StateCondition.IN_DISPUTE;
     }
     return life.isWaiting() ? StateCondition.WAITING : StateCondition.INTACT;

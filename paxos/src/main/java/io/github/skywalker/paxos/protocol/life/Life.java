@@ -185,7 +185,7 @@ public final class Life {
     return dispute.isOutvoted() ? dispute.describe(setup.labels()) : null;
   }
 
-  /** Rule H1. */
+  /** The first state that applies counts. Rule H1. */
   private State state() {
     if (endReason != null) {
       return State.ENDED;
@@ -283,12 +283,14 @@ public final class Life {
       failedAt = now.nanos();
       wait = new CommandWait(thrown, provesDamage, now, setup.labels());
       setWaiters(dispute.waiters().without(each -> each.instance() == thrown.instance()));
-      if (!now.hasFormat()) { // Rule K1.
+      // Below format 4, no skip could end the wait. Rule K1.
+      if (!now.hasFormat()) {
         end(wait.reason());
         return;
       }
       keepLog();
-      if (setup.origin() == Setup.Origin.TYPE) { // Rule K2.
+      // The factory gives new machines for another attempt. Rule K2.
+      if (setup.origin() == Setup.Origin.TYPE) {
         rebuild = Rebuild.ofOwnState(setup, out, thrown);
         rebuild.pause(backoff.next());
       }
@@ -312,7 +314,8 @@ public final class Life {
     @Override
     public void skipPlanned(long decidedAt) {
       if (wait != null) {
-        setDispute(dispute.withSkipPlannedAt(decidedAt)); // Rule K5.
+        // A checkpoint before the skip could contain the command. Rule K5.
+        setDispute(dispute.withSkipPlannedAt(decidedAt));
       }
       if (wait != null && rebuild != null) {
         out.add(new LifeEffect.StopMachines());
@@ -341,7 +344,7 @@ public final class Life {
       }
     }
 
-    /** Rule C27. */
+    /** The release may be at fault, so an earlier state is rebuilt. Rule C27. */
     @Override
     public void checkpointUnreadable(LifeEvent.CheckpointUnreadable event) {
       Rebuild begun = repair(StateFault.ofMachines(RepairCause.FAILED_MACHINE, event.reason()));
@@ -369,7 +372,7 @@ public final class Life {
       }
     }
 
-    /** Rule K4. */
+    /** A state that contains the skipped command must be built again. Rule K4. */
     @Override
     public void skipLearned(LifeEvent.SkipLearned event) {
       Skip skip = event.skip();
@@ -406,7 +409,8 @@ public final class Life {
     @Override
     public void installed(long instance) {
       loads++;
-      if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) { // Rule K5.
+      // Such a checkpoint may contain the skipped command. Rule K5.
+      if (skips.span(instance) && (rebuild == null || !rebuild.isMarked())) {
         repair(StateFault.ofSkippedCheckpoint(instance));
         proceed();
       } else if (wait != null && setup.origin() == Setup.Origin.LIBRARY) {
@@ -503,7 +507,7 @@ public final class Life {
       }
     }
 
-    /** Rules H8 to H10. */
+    /** Carries out the effects of a new dispute or decision. Rules H8 to H10. */
     private void follow(DisputeState next) {
       DisputeState before = dispute;
       if (before.isOverruled() && !next.isOverruled() && rebuild != null && rebuild.isRevocable()) {
@@ -543,7 +547,7 @@ public final class Life {
       }
     }
 
-    /** Rule K7. */
+    /** Keeps the log for a replica that waits, because its state may be the right one. Rule K7. */
     @Override
     public void waitHeard(LifeEvent.WaitHeard event) {
       boolean isShared = wait != null && wait.failure().instance() == event.instance();
@@ -737,7 +741,7 @@ public final class Life {
       }
     }
 
-    /** Rule H7. */
+    /** A replica that gave up would take a vote from its group. Rule H7. */
     private void retry(String reason) {
       setback = reason;
       Objects.requireNonNull(rebuild).pause(backoff.next());
@@ -814,7 +818,7 @@ public final class Life {
       return true;
     }
 
-    /** Rule H5. */
+    /** Deletes the own state only if all other full members keep theirs. Rule H5. */
     private boolean deletesFirst(LifeEvent.RoomLacked offer, Survey survey) {
       claim = null;
       List<Integer> others =

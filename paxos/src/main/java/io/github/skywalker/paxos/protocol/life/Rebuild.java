@@ -292,7 +292,8 @@ final class Rebuild {
   private void want(Skips skips, Situation now) {
     wanted = Math.max(Math.max(1, decidedAt), Math.max(now.chosenUpTo(), now.heldUpTo()));
     for (Skip skip : skips.all()) {
-      wanted = Math.max(wanted, skip.decidedAt()); // Rule K5.
+      // An earlier checkpoint may contain the skipped command. Rule K5.
+      wanted = Math.max(wanted, skip.decidedAt());
     }
     requests = 0;
   }
@@ -317,7 +318,8 @@ final class Rebuild {
   void ask(Survey survey, DisputeState dispute, Situation now) {
     List<Integer> sources =
         dispute.isOpen() && dispute.isOverruled() && now.predecessor() != 0
-            ? List.of(now.predecessor()) // Rule H15.
+            // The closing node hands over a state that may be the right one. Rule H15.
+            ? List.of(now.predecessor())
             : survey.nodes(answer -> answer.holds(wanted) && !answer.isInDispute()).stream()
                 .filter(dispute::acceptsStateOf)
                 .sorted(Comparator.comparing(node -> node != dispute.decision().node()))

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
@@ -95,7 +96,7 @@ class DisagreementTest {
     assertFalse(disagreement.isOpen());
     assertTrue(disagreement.isOutvoted(4));
     assertEquals(List.of(tells(4)), said(), "so that it asks as well");
-    assertEquals(Grants.NEVER, disagreement.deadline());
+    assertEquals(Times.NEVER, disagreement.deadline());
     disagreement.compare(4, 2, OTHER);
     assertFalse(disagreement.isOpen());
     disagreement.connected(4);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
@@ -132,7 +133,7 @@ final class GroupTimeCoreTest {
     pass(100);
     assertTrue(time.isWakeUpDue(voters, now));
     give();
-    assertEquals(Grants.NEVER, time.wakeUpDeadline(voters, now));
+    assertEquals(Times.NEVER, time.wakeUpDeadline(voters, now));
 
     // The machine has executed the value, and wants to be called again at once.
     time.wakeUp(new Event.WakeUp(2, first + 50));
@@ -149,7 +150,7 @@ final class GroupTimeCoreTest {
     time.wakeUp(new Event.WakeUp(1, first));
     pass(10);
     give();
-    assertEquals(Grants.NEVER, time.wakeUpDeadline(voters, now));
+    assertEquals(Times.NEVER, time.wakeUpDeadline(voters, now));
     time.begin();
     pass(20);
     assertTrue(time.isWakeUpDue(voters, now));

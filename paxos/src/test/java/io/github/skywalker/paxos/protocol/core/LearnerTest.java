@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -149,7 +150,7 @@ class LearnerTest {
     learned(4, 1, values(2), 2);
     assertEquals(List.of(), said());
     learned(4, 3, List.of(value(3, "v3"), value(4, "v4"), value(5, "v5")), 5);
-    assertEquals(Grants.NEVER, learner.deadline(), "nothing is lacking any more");
+    assertEquals(Times.NEVER, learner.deadline(), "nothing is lacking any more");
   }
 
   @Test
@@ -168,7 +169,7 @@ class LearnerTest {
     learner.due(now);
     assertEquals(List.of(asks(3, 2)), said(), "the node that named the instance may be gone");
     learned(3, 2, List.of(value(2, "v2")), 2);
-    assertEquals(Grants.NEVER, learner.deadline());
+    assertEquals(Times.NEVER, learner.deadline());
   }
 
   @Test
@@ -178,7 +179,7 @@ class LearnerTest {
     now += RETRY;
     learner.due(now);
     assertEquals(List.of(), said());
-    assertEquals(Grants.NEVER, learner.deadline());
+    assertEquals(Times.NEVER, learner.deadline());
     learner.connected(3, now);
     assertEquals(List.of(), said());
   }
@@ -205,7 +206,7 @@ class LearnerTest {
   void aNewConnectionRepeatsTheRequestAtOnce() {
     learner.connected(3, now);
     assertEquals(List.of(), said());
-    assertEquals(Grants.NEVER, learner.deadline());
+    assertEquals(Times.NEVER, learner.deadline());
     learner.heard(3, 5, now);
     said();
     now += RETRY / 2;

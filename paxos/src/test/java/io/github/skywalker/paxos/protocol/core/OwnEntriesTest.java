@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
@@ -171,7 +172,7 @@ class OwnEntriesTest {
     assertEquals(110, ownEntries.deadline());
     ownEntries.due(110);
     assertEquals(List.of("a TIMEOUT"), ended());
-    assertEquals(Grants.NEVER, ownEntries.deadline());
+    assertEquals(Times.NEVER, ownEntries.deadline());
     ownEntries.rewind();
     assertTrue(handOut(1000).get(0).isTombstone());
     assertNull(TestUser.nameOf(ownEntries.executed(Entry.tombstone(1, 3, 1))));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
@@ -99,7 +100,7 @@ class Phase2Test {
     assertTrue(phase1.isComplete());
     changes.begin(BALLOT);
     takeAndSync();
-    return new Phase2(phase1, masterEntry, Grants.NEVER, replica, acceptor, learner, requests);
+    return new Phase2(phase1, masterEntry, Times.NEVER, replica, acceptor, learner, requests);
   }
 
   private static Report vote(long instance, String value) {
@@ -468,7 +469,7 @@ class Phase2Test {
     assertEquals(NOW + 50 + RETRY, phase2.deadline());
     phase2.accepted(2, 2);
     phase2.pollChosen(NOW + 60);
-    assertEquals(Grants.NEVER, phase2.deadline());
+    assertEquals(Times.NEVER, phase2.deadline());
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.util.Labels;
@@ -332,7 +333,7 @@ class ReadsTest {
     reads.due(now);
     reads.readAt(FIRST_ID + 1, 41, now);
     assertEquals(List.of("b at 41"), happened());
-    assertEquals(Grants.NEVER, reads.deadline());
+    assertEquals(Times.NEVER, reads.deadline());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -510,7 +511,7 @@ final class ScriptedCluster {
             + it.chosenUpTo()
             + (left == 0 ? "" : lease)
             + (isMaster ? ", master" : "")
-            + (deadline == Grants.NEVER
+            + (deadline == Times.NEVER
                 ? ""
                 : ", looks in " + Math.max(0, deadline - now) / MS + " ms"));
   }

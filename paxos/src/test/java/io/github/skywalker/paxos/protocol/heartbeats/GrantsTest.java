@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import java.util.HashMap;
 import java.util.Map;
@@ -81,7 +82,7 @@ class GrantsTest {
     assertEquals(0, waiting.protectedFor(new Ballot(0, 1, 1, 2), false, 1, 10));
     assertEquals(0, waiting.protectedFor(Ballot.ZERO, false, 3, 10));
     assertEquals(0, waiting.protectedFor(OF_TWO, false, 3, 100));
-    assertEquals(Grants.NEVER, waiting.waitEnd(100));
+    assertEquals(Times.NEVER, waiting.waitEnd(100));
     waiting.give(2, 5, 300);
     assertEquals(290, waiting.protectedFor(OF_TWO, false, 3, 10));
   }
@@ -104,7 +105,7 @@ class GrantsTest {
 
   @Test
   void givenGrantsThatRunOutAreReportedOnce() {
-    assertEquals(Grants.NEVER, grants.nextLapse());
+    assertEquals(Times.NEVER, grants.nextLapse());
     assertEquals(Set.of(), grants.lapseGiven(10));
     grants.give(2, 5, 100);
     grants.give(3, 5, 200);
@@ -138,7 +139,7 @@ class GrantsTest {
     assertTrue(grants.hold(2, new GrantStamp(1, 0), 20, 120, 111), "it lives again");
     assertFalse(grants.hold(2, new GrantStamp(1, 0), 30, 130, 112));
     assertTrue(grants.hold(2, new GrantStamp(1, 0), 40, 140, 140), "it comes too late");
-    assertEquals(Grants.NEVER, grants.nextLapse());
+    assertEquals(Times.NEVER, grants.nextLapse());
     assertFalse(grants.hold(2, new GrantStamp(1, 0), 50, 150, 150), "and so does this one");
   }
 

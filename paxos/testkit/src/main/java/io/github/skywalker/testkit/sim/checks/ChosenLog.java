@@ -281,7 +281,8 @@ public final class ChosenLog {
       return Verdict.FENCED;
     }
     if (isRaise && entry.payload().getLong() != version()) {
-      return Verdict.FENCED; // Rule U2.
+      // A member that was added meanwhile has not been asked. Rule U2.
+      return Verdict.FENCED;
     }
     if (operation != null) {
       execute(instance, operation);
@@ -292,7 +293,7 @@ public final class ChosenLog {
     return Verdict.EXECUTE;
   }
 
-  /** Rules E7, K3. */
+  /** Whether an entry names another mastership, or a skip another instance. Rules E7, K3. */
   private boolean isFenced(long instance, Entry entry) {
     return (entry.fence() != 0 && entry.fence() != masterVersion)
         || (entry.machine() == Entry.SKIP && Skip.of(entry).decidedAt() != instance);

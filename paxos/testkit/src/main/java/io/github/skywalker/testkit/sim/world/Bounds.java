@@ -160,7 +160,8 @@ public final class Bounds {
         message.hasMachinesAsked() || message.hasMachinesTold() || message.hasCheckpointOffer();
     boolean storesState =
         swarm.durableMachines && message.getGroup() != Catalog.GROUP && !process.host().isWitness();
-    boolean mayFreeSpace = isOfRepair && storesState && node.lacksSpace(); // Rule Q3.
+    // Surveys and offers precede a deletion, so they may exceed the bound. Rule Q3.
+    boolean mayFreeSpace = isOfRepair && storesState && node.lacksSpace();
     if (node.unwrittenBytes() > swarm.maxIncoming && !mayFreeSpace) {
       checkLimit(
           node.unwrittenBytes(),
