@@ -128,7 +128,9 @@ final class RequestTable {
     if (!isAhead) {
       return null;
     }
-    return request.millis() <= forgottenAheadUpTo ? FirstResult.Refusal.TOO_OLD : FirstResult.Refusal.AHEAD;
+    return request.millis() <= forgottenAheadUpTo
+        ? FirstResult.Refusal.TOO_OLD
+        : FirstResult.Refusal.AHEAD;
   }
 
   /** Before format 8, an entry has no fingerprint, and each id is read as a time. */

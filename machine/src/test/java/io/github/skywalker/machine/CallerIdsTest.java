@@ -93,7 +93,8 @@ final class CallerIdsTest {
   @Test
   void anEntryOfAnOlderFormatKeepsItsMeaning() {
     assertEquals(
-        FirstResult.Refusal.AHEAD, table.find(RequestId.ofCaller("a", 1), RequestTable.ANY_COMMAND, time));
+        FirstResult.Refusal.AHEAD,
+        table.find(RequestId.ofCaller("a", 1), RequestTable.ANY_COMMAND, time));
   }
 
   @Test

@@ -1,16 +1,14 @@
 package io.github.skywalker.machine;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static io.github.skywalker.machine.RequestTable.ANY_COMMAND;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jspecify.annotations.Nullable;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.PageFile;
@@ -19,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,10 +66,12 @@ final class RequestTableTest {
   @Test
   void aRequestThatMayBeForgottenIsNotExecuted() {
     long oldest = NOW - RequestTable.RETENTION_MILLIS;
-    assertEquals(FirstResult.Refusal.TOO_OLD, table.find(new RequestId(oldest - 1, 1), ANY_COMMAND, NOW));
+    assertEquals(
+        FirstResult.Refusal.TOO_OLD, table.find(new RequestId(oldest - 1, 1), ANY_COMMAND, NOW));
     assertNull(table.find(new RequestId(oldest, 1), ANY_COMMAND, NOW));
     long last = NOW + RequestTable.MAX_AHEAD_MILLIS;
-    assertEquals(FirstResult.Refusal.AHEAD, table.find(new RequestId(last + 1, 1), ANY_COMMAND, NOW));
+    assertEquals(
+        FirstResult.Refusal.AHEAD, table.find(new RequestId(last + 1, 1), ANY_COMMAND, NOW));
     assertNull(table.find(new RequestId(last + 1, 1), ANY_COMMAND, 0), "the group has no time yet");
     assertNull(table.find(new RequestId(last, 1), ANY_COMMAND, NOW));
   }
@@ -85,7 +86,9 @@ final class RequestTableTest {
     RequestId firstKept = new RequestId(NOW - 200_000 + more, more);
     assertFalse(first(firstKept).isOutputKnown(), "all outputs together would use 100 MB");
     assertEquals(7, first(firstKept).instance());
-    assertEquals(FirstResult.Refusal.TOO_OLD, table.find(new RequestId(NOW - 200_000 + more - 1, 1), ANY_COMMAND, NOW));
+    assertEquals(
+        FirstResult.Refusal.TOO_OLD,
+        table.find(new RequestId(NOW - 200_000 + more - 1, 1), ANY_COMMAND, NOW));
     int newest = RequestTable.MAX_REQUESTS + more - 1;
     assertTrue(first(new RequestId(NOW - 200_000 + newest, newest)).isOutputKnown());
   }
@@ -105,7 +108,8 @@ final class RequestTableTest {
     long kept = 0;
     for (RequestTable group : groups) {
       for (int i = 0; i < 1 << 10; i++) {
-        byte[] output = (byte[]) executed(group.find(new RequestId(NOW, i), ANY_COMMAND, NOW)).output();
+        byte[] output =
+            (byte[]) executed(group.find(new RequestId(NOW, i), ANY_COMMAND, NOW)).output();
         kept += output == null ? 0 : output.length;
       }
     }
@@ -175,7 +179,9 @@ final class RequestTableTest {
     for (RequestTable group : List.of(groups.get(0), throughCheckpoint(groups.get(1)))) {
       for (int i = 0; i < requests; i++) {
         assertEquals(
-            i + 1, executed(group.find(new RequestId(NOW + i, i), ANY_COMMAND, NOW + requests)).instance());
+            i + 1,
+            executed(group.find(new RequestId(NOW + i, i), ANY_COMMAND, NOW + requests))
+                .instance());
       }
     }
   }
@@ -201,7 +207,8 @@ final class RequestTableTest {
     other.restore(encoded);
     assertArrayEquals(encoded, other.copy(new byte[0]).encode());
     assertArrayEquals(
-        new byte[] {5}, (byte[]) executed(other.find(new RequestId(NOW, 1), ANY_COMMAND, NOW)).output());
+        new byte[] {5},
+        (byte[]) executed(other.find(new RequestId(NOW, 1), ANY_COMMAND, NOW)).output());
     other.restore(null);
     assertTrue(other.isEmpty());
     encoded[0] = 9;
@@ -236,13 +243,16 @@ final class RequestTableTest {
     execute(new RequestId(NOW, 2), null);
     RequestTable loaded = throughCheckpoint(table);
     assertEquals(7, executed(loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW)).instance());
-    assertEquals(5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW)).instance());
-    assertEquals(5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR)).instance());
+    assertEquals(
+        5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW)).instance());
+    assertEquals(
+        5, executed(loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR)).instance());
 
     long later = NOW + YEAR + 2 * RequestTable.RETENTION_MILLIS;
     loaded.add(new RequestId(later, 1), ANY_COMMAND, later, 9, null, true);
     assertEquals(
-        FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR));
+        FirstResult.Refusal.TOO_OLD,
+        loaded.find(new RequestId(NOW + YEAR, 3), ANY_COMMAND, NOW + YEAR));
   }
 
   @Test
@@ -252,9 +262,11 @@ final class RequestTableTest {
     }
     table.timeWasReset(NOW + 1);
     RequestTable loaded = throughCheckpoint(table);
-    assertEquals(FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW + 1));
     assertEquals(
-        FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + 1));
+        FirstResult.Refusal.TOO_OLD, loaded.find(new RequestId(NOW, 1), ANY_COMMAND, NOW + 1));
+    assertEquals(
+        FirstResult.Refusal.TOO_OLD,
+        loaded.find(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + 1));
     assertNull(loaded.find(new RequestId(NOW + 3_000, 2), ANY_COMMAND, NOW + 3_000));
   }
 
@@ -265,7 +277,8 @@ final class RequestTableTest {
     table.add(new RequestId(NOW + YEAR, 1), ANY_COMMAND, NOW + YEAR, 6, null, true);
     table.timeWasReset(NOW);
     assertEquals(
-        FirstResult.Refusal.TOO_OLD, table.find(new RequestId(forgotten, 1), ANY_COMMAND, forgotten));
+        FirstResult.Refusal.TOO_OLD,
+        table.find(new RequestId(forgotten, 1), ANY_COMMAND, forgotten));
     assertNull(table.find(new RequestId(forgotten + 1, 1), ANY_COMMAND, forgotten));
   }
 

@@ -172,10 +172,32 @@ final class Handshake {
           OLDEST_VERSION,
           NEWEST_VERSION);
     }
-    if (!hello.getClusterName().equals(clusterName)) {
-      return "its cluster has another name. Compare the option clusterName on both sides";
-    }
-    return null;
+    return flawOfName(hello);
+  }
+
+  private @Nullable String flawOfName(Hello hello) {
+    return hello.getClusterName().equals(clusterName)
+        ? null
+        : otherName(": " + quotedName(hello) + ", not \"" + clusterName + '"');
+  }
+
+  /**
+   * Returns the answer to a program with a flaw. It never has the name of this cluster, because
+   * without TLS that name is all that a stranger needs to act as a node.
+   */
+  Hello refusal(Hello hello, String flaw) {
+    String told = flaw.equals(flawOfName(hello)) ? otherName(" than " + quotedName(hello)) : flaw;
+    return refusal(Verdict.refused(RefusalKind.OTHER_REASON, told));
+  }
+
+  private static String otherName(String names) {
+    return "its cluster has another name"
+        + names
+        + ". Compare the option clusterName on both sides";
+  }
+
+  private static String quotedName(Hello hello) {
+    return '"' + Reporter.printable(hello.getClusterName()) + '"';
   }
 
   private @Nullable String flaw(Hello hello) {

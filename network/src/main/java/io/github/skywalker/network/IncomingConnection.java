@@ -94,7 +94,7 @@ final class IncomingConnection extends Connection {
       flaw = handshake().flawOfExpectation(hello);
     }
     if (flaw != null) {
-      refused(flaw);
+      fail(flaw, handshake().refusal(hello, flaw));
       return;
     }
     lane = Handshake.lane(hello);
@@ -127,7 +127,8 @@ final class IncomingConnection extends Connection {
       return;
     }
     if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
-      refused(flaw != null ? flaw : "this node lacks NodeOptions.managed");
+      String reason = flaw != null ? flaw : "this node lacks NodeOptions.managed";
+      fail(reason, handshake().refusal(hello, reason));
       return;
     }
     if (!hello.getClient()) {

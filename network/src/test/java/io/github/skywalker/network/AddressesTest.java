@@ -174,7 +174,7 @@ final class AddressesTest {
                   .failure(2)
                   .equals(
                       Optional.of(
-                          "it refuses this node: its cluster has another name."
+                          "it refuses this node: its cluster has another name than \"else\"."
                               + " Compare the option clusterName on both sides")));
       try (TestNode right = TestNode.start(3)) {
         right.network.know(nobody(2));

@@ -151,8 +151,9 @@ class IdentityTest {
       Await.until("three are counted", () -> node.refusals("another name") == 3);
       assertEquals(
           List.of(
-              "Refused a connection from 127.0.0.1: its cluster has another name."
-                  + " Compare the option clusterName on both sides."),
+              "Refused a connection from 127.0.0.1: its cluster has another name: \"else\", not \""
+                  + Messages.hello(2, 1).getClusterName()
+                  + "\". Compare the option clusterName on both sides."),
           lines.texts());
     }
   }

@@ -4,6 +4,7 @@ import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Status;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LocalReplica;
@@ -245,6 +246,51 @@ final class NamesInTextsTest {
           assertEquals(error.replace("%s", node), run(door, line.replace("%s", node)), line);
         }
       }
+    }
+  }
+
+  private static List<String> column(String table, int column) {
+    return table.lines().skip(1).limit(4).map(line -> line.split(" +", -1)[column]).toList();
+  }
+
+  @Test
+  void tablesOrderTheGroupsByNameAndTheirRowsKeepTheOrderOfTheIds() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
+      Node door = cluster.startFirst(3).node(0);
+      for (String name : List.of("tenant-10", "tenant-2", "alpha")) {
+        door.control().catalog().createGroup(name, ManagedCluster.TYPE, 3).join();
+      }
+      Wait.seconds(30).until(() -> door.groups().size(), size -> size == 4);
+
+      List<String> byName = List.of("(catalog)", "alpha", "tenant-2", "tenant-10");
+      assertEquals(byName, column(run(door, "masters"), 0));
+      assertEquals(byName, column(run(door, "placement"), 1));
+      for (String operation : List.of("masters", "placement")) {
+        assertEquals(
+            List.of(1_000_000L, 1_000_001L, 1_000_002L, 1_000_003L),
+            ended(request(0, operation).runThrough(door)).join().rows().stream()
+                .filter(row -> row.has("group"))
+                .map(row -> row.number("group"))
+                .toList());
+      }
+    }
+  }
+
+  @Test
+  void aProposalThatMissesItsDeadlineNamesItsGroup() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
+      Node door = cluster.startFirst(3).node(0);
+      int orders = door.group("orders").create(ManagedCluster.TYPE, 3).join();
+      assertEquals(Status.OK, door.propose(orders, bytes("first")).join().status());
+      cluster.stop(1);
+      cluster.stop(2);
+
+      for (int attempt = 0; attempt < 2; attempt++) {
+        String detail = ended(door.propose(orders, bytes("late"))).join().detail();
+        assertTrue(detail.contains("the proposal to group \"orders\" "), detail);
+      }
+      String detail = ended(door.group("unknown").propose(bytes("late"))).join().detail();
+      assertTrue(detail.contains("group \"unknown\""), detail);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
+import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -182,7 +183,10 @@ final class HeldProposals {
       } else if (now - proposal.admittedAt >= proposal.timeoutNanos) {
         proposal.end(
             ProposeResult.of(
-                Status.CANCELLED, Proposal.TOO_LATE + "; the last attempt failed: " + trouble));
+                Status.CANCELLED,
+                Proposal.tooLate(key.describe(Labels.NONE))
+                    + "; the last attempt failed: "
+                    + trouble));
       } else {
         return;
       }

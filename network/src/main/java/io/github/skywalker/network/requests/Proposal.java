@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A proposal from the call of the user until its sequence number is used up. */
 final class Proposal implements Runnable {
-  /** The detail of a proposal that is cancelled at its deadline. */
-  static final String TOO_LATE = "not executed before its deadline, and never will be";
-
   /** The result of a proposal that is not executed, because its request id is too old. Rule E9. */
   static final ProposeResult TOO_OLD =
       ProposeResult.of(
@@ -213,5 +210,10 @@ final class Proposal implements Runnable {
         Optional.empty(),
         "the output is no longer stored, is too large, or is not a byte[]",
         false);
+  }
+
+  /** Returns the detail of a proposal that is cancelled at its deadline. */
+  static String tooLate(String group) {
+    return "the proposal to " + group + " was not executed before its deadline, and never will be";
   }
 }

@@ -505,13 +505,17 @@ final class Session<T> {
       late.end(
           ProposeResult.of(
               Status.TIMEOUT,
-              attempts.explain("it is unknown whether the proposal will be executed")));
+              attempts.explain(
+                  "it is unknown whether the proposal to "
+                      + attempts.describeGroup()
+                      + " will be executed")));
     }
     return false;
   }
 
   private ProposeResult cancelled() {
-    return ProposeResult.of(Status.CANCELLED, attempts.explain(Proposal.TOO_LATE));
+    return ProposeResult.of(
+        Status.CANCELLED, attempts.explain(Proposal.tooLate(attempts.describeGroup())));
   }
 
   /** Ends the proposals with a number. The others get a new session. */

@@ -2,19 +2,18 @@ package io.github.skywalker.paxos.group;
 
 import static io.github.skywalker.util.PrintableCopy.printable;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.ApplyQueue;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Message;
 import io.github.skywalker.paxos.protocol.core.Outcome;
 import io.github.skywalker.paxos.protocol.core.Ready;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.core.Write;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.runtime.GroupContext;

@@ -145,7 +145,11 @@ final class MachineResults implements ApplyListener {
               ? result(first)
               : new ProposeResult(Status.OK, instance, output, Optional.empty(), fullDisks());
       case CANCEL ->
-          ProposeResult.of(Status.CANCELLED, "not executed before its deadline, and never will be");
+          ProposeResult.of(
+              Status.CANCELLED,
+              "the proposal to group "
+                  + labels().ofGroup(options.id())
+                  + " was not executed before its deadline, and never will be");
       case FENCED ->
           ProposeResult.of(Status.CONFLICT, "the expected master version is not the current one");
       case SKIP ->
@@ -165,14 +169,16 @@ final class MachineResults implements ApplyListener {
     return switch (refusal) {
       case SKIPPED -> ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
       case CONFLICT -> ProposeResult.of(Status.CONFLICT, FirstResult.CONFLICT_DETAIL);
-      case AHEAD -> ProposeResult.of(
-          Status.CANCELLED,
-          "the time of the request id lies in the future: set the clock of the client");
+      case AHEAD ->
+          ProposeResult.of(
+              Status.CANCELLED,
+              "the time of the request id lies in the future: set the clock of the client");
       case TOO_MANY_CALLERS -> CallerRefusals.TOO_MANY;
-      case TOO_OLD -> ProposeResult.of(
-          Status.TIMEOUT,
-          "the request is too old to be executed, and it is unknown whether an earlier attempt was."
-              + " Further attempts with this id get the same answer");
+      case TOO_OLD ->
+          ProposeResult.of(
+              Status.TIMEOUT,
+              "the request is too old to be executed, and it is unknown whether an earlier attempt"
+                  + " was. Further attempts with this id get the same answer");
     };
   }
 

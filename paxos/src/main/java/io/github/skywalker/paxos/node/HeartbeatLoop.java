@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.node;
 
-import io.github.skywalker.paxos.protocol.Times;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.machine.feed.FullTargets;
@@ -17,6 +16,7 @@ import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.node.peers.PeerDirectory;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.FastFailover;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;

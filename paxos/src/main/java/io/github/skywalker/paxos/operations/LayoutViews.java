@@ -78,7 +78,7 @@ final class LayoutViews {
           + (request.text(Parameter.LACKING).equals("true") ? " lacks replicas.\n" : " exists.\n");
     }
     TextTable table = new TextTable("group", "name", "type", "replicas", "nodes", "size", "");
-    for (Row row : rows) {
+    for (Row row : Views.byName(rows, LayoutViews::name)) {
       table.add(
           row.text("group"),
           name(row),

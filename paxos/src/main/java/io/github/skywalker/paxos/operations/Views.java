@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -85,7 +86,7 @@ final class Views {
 
   static String masters(List<Row> rows) {
     TextTable table = new TextTable("group", "master", "address", "version");
-    for (Row row : rows) {
+    for (Row row : byName(rows, each -> cell(each, "group"))) {
       table.add(
           cell(row, "group"),
           row.has("master") ? "node " + row.text("master") : "none yet",
@@ -93,6 +94,11 @@ final class Views {
           row.text("version"));
     }
     return table.toString();
+  }
+
+  /** Orders the rows of a table. The rows in JSON keep the order of the ids, for scripts. */
+  static List<Row> byName(List<Row> rows, Function<Row, String> name) {
+    return rows.stream().sorted(Comparator.comparing(name, Layout.NAME_ORDER)).toList();
   }
 
   static String checkpoints(List<Row> rows) {

@@ -462,8 +462,7 @@ public final class StagedCheckpoint {
     CheckpointManifest content = requireNonNull(manifest);
     long copiedBytes = checkpoints.mutableBytes(directory, content);
     // A repair replaces a damaged checkpoint of the same instance. Rule H3.
-    checkpoints.seal(
-        directory, content, copiedBytes, same -> checkpoints.markers().isDamaged());
+    checkpoints.seal(directory, content, copiedBytes, same -> checkpoints.markers().isDamaged());
     return true;
   }
 

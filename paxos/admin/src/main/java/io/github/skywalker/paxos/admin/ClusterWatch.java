@@ -138,6 +138,7 @@ final class ClusterWatch {
     if (layout != null) {
       problems.addAll(Problem.of(layout));
     }
+    int firstOfNodes = problems.size();
     for (Answer answer : answers) {
       if (answer.report != null) {
         reports.add(answer.report);
@@ -146,6 +147,8 @@ final class ClusterWatch {
         problems.add(Problem.ofMissing(answer.node, layout != null, answer.failure));
       }
     }
+    problems.addAll(firstOfNodes, Problem.ofHalted(reports, layout != null));
+    problems.addAll(Problem.ofWarnings(reports, layout != null));
     problems.addAll(
         Problem.ofUpgrade(reports, node.formats().isFinalized() || node.formats().isFounding()));
     problems.sort(Comparator.comparing(Problem::level));

@@ -8,12 +8,15 @@ import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.paxos.operations.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -47,6 +50,9 @@ record Problem(Level level, String title, String reason, String advice, List<Int
   /** The most nodes or groups that a problem names. */
   private static final int MAX_NAMES = 5;
 
+  /** The groups at the beginning of the text of a problem. Their names may contain colons. */
+  private static final Pattern SUBJECT = Pattern.compile("groups? (?:\"[^\"]*+\"|[^\":])*+");
+
   /** Returns the problem of a node that has not sent its state. */
   static Problem ofMissing(Member node, boolean isManaged, Throwable why) {
     String name = nameOf(node, isManaged);
@@ -58,7 +64,74 @@ record Problem(Level level, String title, String reason, String advice, List<Int
             + " majority of the members of each group is up.");
   }
 
-  /** Returns the problems that a node reports. */
+  /** Returns one problem for each set of halted groups, however many nodes report it. */
+  static List<Problem> ofHalted(List<NodeReport> reports, boolean isManaged) {
+    Map<String, Map<String, NodeReport.Problem>> bySubject = new LinkedHashMap<>();
+    for (NodeReport report : reports) {
+      for (NodeReport.Problem problem : report.problems()) {
+        if (problem.kind() == NodeReport.ProblemKind.HALTED && !report.isClosing()) {
+          Matcher subject = SUBJECT.matcher(problem.text());
+          bySubject
+              .computeIfAbsent(
+                  subject.lookingAt() ? subject.group() : problem.text(),
+                  first -> new TreeMap<>(Layout.NAME_ORDER))
+              .put(nameOf(report.node(), isManaged), problem);
+        }
+      }
+    }
+    return bySubject.values().stream().map(Problem::ofHalted).toList();
+  }
+
+  private static Problem ofHalted(Map<String, NodeReport.Problem> byNode) {
+    List<String> nodes = List.copyOf(byNode.keySet());
+    NodeReport.Problem first = byNode.values().iterator().next();
+    if (nodes.size() == 1) {
+      return of(nodes.get(0), first);
+    }
+    Map<String, List<String>> byText = new LinkedHashMap<>();
+    byNode.forEach(
+        (node, problem) ->
+            byText.computeIfAbsent(problem.text(), text -> new ArrayList<>()).add(node));
+    String reasons =
+        byText.entrySet().stream()
+            .limit(MAX_NAMES)
+            .map(each -> each.getKey() + on(each.getValue()))
+            .collect(Collectors.joining("\n"));
+    return of(
+        count(nodes, "node", "nodes"),
+        new NodeReport.Problem(first.kind(), first.groups(), reasons));
+  }
+
+  /** Returns one problem for each text of a warning, however many nodes report it. */
+  static List<Problem> ofWarnings(List<NodeReport> reports, boolean isManaged) {
+    Map<String, List<String>> byText = new LinkedHashMap<>();
+    for (NodeReport report : reports) {
+      for (String warning : report.isClosing() ? List.<String>of() : report.warnings()) {
+        byText
+            .computeIfAbsent(warning, text -> new ArrayList<>())
+            .add(nameOf(report.node(), isManaged));
+      }
+    }
+    return byText.entrySet().stream()
+        .map(each -> ofWarning(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  private static Problem ofWarning(String warning, List<String> nodes) {
+    boolean isSingle = nodes.size() == 1;
+    return new Problem(
+        Level.WARNING,
+        (isSingle ? nodes.get(0) + " reports" : nodes.size() + " nodes report") + " a warning.",
+        capitalize(warning) + "." + (isSingle ? "" : on(nodes)),
+        "Correct this soon, and before you stop a node.");
+  }
+
+  /** Returns a further line for a reason, with the nodes that report it. */
+  private static String on(List<String> nodes) {
+    return "\nOn " + names(nodes, Problem::lower) + ".";
+  }
+
+  /** Returns the problems that a node reports, apart from halted groups and warnings. */
   static List<Problem> of(NodeReport report, boolean isManaged) {
     String name = nameOf(report.node(), isManaged);
     List<Problem> problems = new ArrayList<>();
@@ -70,15 +143,9 @@ record Problem(Level level, String title, String reason, String advice, List<Int
               "",
               "Start it again when you have finished your work on it."));
     } else {
-      report.problems().forEach(problem -> problems.add(of(name, problem)));
-      for (String warning : report.warnings()) {
-        problems.add(
-            new Problem(
-                Level.WARNING,
-                name + " reports a warning.",
-                capitalize(warning) + ".",
-                "Correct this soon, and before you stop a node."));
-      }
+      report.problems().stream()
+          .filter(problem -> problem.kind() != NodeReport.ProblemKind.HALTED)
+          .forEach(problem -> problems.add(of(name, problem)));
     }
     double free = (double) report.freeDiskBytes() / Math.max(1, report.diskBytes());
     if (report.diskBytes() > 0 && free < LOW_SPACE) {

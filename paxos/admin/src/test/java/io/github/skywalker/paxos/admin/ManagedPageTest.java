@@ -17,6 +17,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.EffectsMachine;
 import io.github.skywalker.paxos.FragileMachine;
@@ -276,6 +277,27 @@ final class ManagedPageTest {
 
     cluster.start(1);
     browser.await("!document.body.innerText.includes('down since')");
+    assertEquals("[]", browser.errors());
+  }
+
+  @Test
+  void aGroupThatHasHaltedOnAllNodesIsNotListedForEachNode() throws Exception {
+    StateMachine throwing =
+        execution -> {
+          throw new IllegalStateException("a bug");
+        };
+    cluster.managedOptions =
+        managed -> managed.groupType("throwing", group -> group.machine(throwing));
+    Node node = cluster.startFirst(3).node(0);
+    int group = node.group("jobs").create("throwing", 3).get(30, TimeUnit.SECONDS);
+    open(node);
+
+    node.propose(group, new byte[1]).get(30, TimeUnit.SECONDS);
+
+    awaitText("problems", "1 group halted on 3 nodes.");
+    awaitText("problems", "3 nodes report a warning.");
+    awaitCount("#problems li", 2);
+    picture("halted", 1280, 900);
     assertEquals("[]", browser.errors());
   }
 

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.controllers.health;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
@@ -11,6 +10,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;

@@ -69,7 +69,10 @@ public record MessageReceiver(Group group) {
         .thenApply(executed -> resultsOf(delivery));
   }
 
-  /** Returns why the version of the group does not allow a message yet; null if it does. Rules U5, U7. */
+  /**
+   * Returns why the version of the group does not allow a message yet; null if it does. Rules U5,
+   * U7.
+   */
   private @Nullable String whyTooEarly(int machine, int requiredVersion) {
     GroupVersions versions = group.versions();
     String refusal = requiredVersion > 0 ? versions.refusal(machine, requiredVersion) : null;

@@ -61,6 +61,13 @@ public final class Outages {
   private List<Placement.Site> lastSites = List.of();
   private volatile Map<Integer, Outage> outages = Map.of();
   private volatile Set<Integer> possiblyLost = Set.of();
+
+  /** For each node that is up, the time since which this node has seen it so. */
+  private Map<Integer, Long> upSince = Map.of();
+
+  /** The time since which the last known master of the catalog has been up. */
+  private volatile @Nullable Long masterSince;
+
   private volatile boolean areMany;
   private volatile @Nullable String held;
 
@@ -74,6 +81,7 @@ public final class Outages {
   public List<Placement.Site> check(long now) {
     List<CatalogNode> nodes = view.catalog().nodes().toList();
     Map<Integer, Outage> present = new HashMap<>();
+    Map<Integer, Long> up = new HashMap<>();
     int active = 0;
     int down = 0;
     for (CatalogNode node : nodes) {
@@ -83,12 +91,17 @@ public final class Outages {
         outage.marked =
             node.getDeparture() == Departure.STAYS ? outage.marked : node.getDeparture();
         present.put(id, outage);
+      } else {
+        up.put(id, upSince.getOrDefault(id, now));
       }
       if (Placement.Site.stays(node)) {
         active++;
         down += present.containsKey(id) && !isExplained(node) ? 1 : 0;
       }
     }
+    upSince = up;
+    CatalogGroup catalog = present.isEmpty() ? null : view.catalog().group(Catalog.GROUP);
+    masterSince = catalog == null ? null : up.getOrDefault(view.leader(catalog), masterSince);
     outages = present;
     possiblyLost =
         Set.copyOf(Maps.filterValues(present, each -> now - each.since >= RETURN_NANOS).keySet());
@@ -183,7 +196,10 @@ public final class Outages {
     long down = Math.max(0, now - outage.since);
     boolean stays = Placement.Site.stays(node);
     boolean isHeld = stays && areMany && !isExplained(node);
-    Duration left = Duration.ofNanos(stays ? Math.max(0, patienceFor(node) - down) : 0);
+    // The master of the catalog decides, and counts only since its own start.
+    Long master = masterSince;
+    long counted = master == null ? down : Math.min(down, Math.max(0, now - master));
+    Duration left = Duration.ofNanos(stays ? Math.max(0, patienceFor(node) - counted) : 0);
     return Optional.of(
         new Layout.Absence(
             Duration.ofNanos(down),

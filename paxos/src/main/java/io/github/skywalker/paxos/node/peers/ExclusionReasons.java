@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node.peers;
 
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.nio.file.Path;
@@ -7,11 +8,18 @@ import java.nio.file.Path;
 /** The messages for an operator when other nodes exclude this node (Rules S1, S2, S3, S5). */
 final class ExclusionReasons {
 
-  private static final String WITHOUT_MAJORITY =
-      ". If the other members are no majority, or report different values, make a new cluster from"
-          + " their data directories instead, with \"skywalker recover\" or Restore.fromSurvivors";
+  private static final String MANAGED_STEPS =
+      "Stop this node, and start it with an empty data directory and the same address. Also delete"
+          + " the files that its machines keep elsewhere. It then joins with a new id, and copies"
+          + " its replicas from the other nodes. A group whose other members are no majority needs"
+          + " \"skywalker recover-group\"";
 
-  private ExclusionReasons() {}
+  /** A managed node that also has static groups needs the steps for those. */
+  private final boolean isManaged;
+
+  ExclusionReasons(NodeOptions options) {
+    this.isManaged = options.managed().isPresent() && options.groups().isEmpty();
+  }
 
   /**
    * Describes the problem, the node that has found it, and the remedy.
@@ -20,13 +28,10 @@ final class ExclusionReasons {
    * @param directory its data directory
    * @param by the node that found it
    */
-  static String reason(RefusalKind kind, String node, Path directory, String by) {
+  String reason(RefusalKind kind, String node, Path directory, String by) {
+    String steps = isManaged ? MANAGED_STEPS : staticSteps(node);
     String replace =
-        String.format(
-            " The directory lacks votes of node %s, so it must not be used again. Start a new node"
-                + " with a new id and an empty data directory, and replace this node by it with"
-                + " \"skywalker replace-member %s …\" or control().changeEverywhere%s",
-            node, node, WITHOUT_MAJORITY);
+        " The directory lacks votes of node " + node + ", so it must not be used again. " + steps;
     return switch (kind) {
       case OTHER_DIRECTORY ->
           String.format(
@@ -42,11 +47,9 @@ final class ExclusionReasons {
           String.format(
               "the log in %1$s ends before a batch that node %2$s had reported to node %3$s as"
                   + " synced. The directory was rolled back, or the disk has lost synced data."
-                  + " After a restart, node %2$s learns and serves reads again, but never votes. To"
-                  + " replace it, start a new node with a new id and an empty data directory, and"
-                  + " run \"skywalker replace-member %2$s …\" or call"
-                  + " control().changeEverywhere%4$s",
-              directory, node, by, WITHOUT_MAJORITY);
+                  + " After a restart, node %2$s learns and serves reads again, but never votes."
+                  + " %4$s",
+              directory, node, by, steps);
       case SECOND_PROCESS ->
           String.format(
               "node %s is connected to another running process of node %s, which continues. Do not"
@@ -58,8 +61,17 @@ final class ExclusionReasons {
     };
   }
 
+  private static String staticSteps(String node) {
+    return "Start a new node with a new id and an empty data directory, and replace this node by it"
+        + " with \"skywalker replace-member "
+        + node
+        + " …\" or control().changeEverywhere. If the other members"
+        + " are no majority, or report different values, make a new cluster from their data"
+        + " directories instead, with \"skywalker recover\" or Restore.fromSurvivors";
+  }
+
   /** Describes why a node halts that another one has taken for its earlier directory. Rule S5. */
-  static String replaced(String node, Path directory, String by) {
+  String replaced(String node, Path directory, String by) {
     return reason(RefusalKind.OTHER_DIRECTORY, node, directory, by)
         + ". Proposals that this directory has acknowledged are not in the cluster. If node "
         + by

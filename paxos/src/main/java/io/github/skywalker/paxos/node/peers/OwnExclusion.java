@@ -29,6 +29,7 @@ public final class OwnExclusion {
   private final int self;
   private final Labels labels;
   private final Path path;
+  private final ExclusionReasons reasons;
   private final NodeDirectory directory;
   private final Collection<Group> groups;
   private final Executor background;
@@ -53,6 +54,7 @@ public final class OwnExclusion {
     this.self = options.self().nodeId();
     this.labels = labels;
     this.path = options.dataDirectory().toAbsolutePath().normalize();
+    this.reasons = new ExclusionReasons(options);
     this.directory = directory;
     this.groups = groups;
     this.background = background;
@@ -71,7 +73,7 @@ public final class OwnExclusion {
 
   /** Called when another node has refused a connection of this one. */
   void refused(RefusalKind kind, int by) {
-    exclude(ExclusionReasons.reason(kind, labels.ofNode(self), path, labels.ofNode(by)));
+    exclude(reasons.reason(kind, labels.ofNode(self), path, labels.ofNode(by)));
   }
 
   /**
@@ -88,7 +90,7 @@ public final class OwnExclusion {
     if (knownFollowers.test(by)) {
       return;
     }
-    String why = ExclusionReasons.replaced(labels.ofNode(self), path, labels.ofNode(by));
+    String why = reasons.replaced(labels.ofNode(self), path, labels.ofNode(by));
     if (exclude(why)) {
       observer.refusedBy("node " + by, PeerAdmission.OTHER_DIRECTORY);
       background.execute(() -> store(why));

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.node.peers;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.util.Clock;

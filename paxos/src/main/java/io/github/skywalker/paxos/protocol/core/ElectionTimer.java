@@ -1,9 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Times;
 import java.util.SplittableRandom;
 
 /**

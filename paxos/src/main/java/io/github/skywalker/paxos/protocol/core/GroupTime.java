@@ -1,9 +1,8 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Timestamp;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 
 /**
@@ -146,8 +145,8 @@ final class GroupTime {
   }
 
   /**
-   * When a value is needed, because a machine wants to be called. {@link Times#NEVER} if no
-   * machine does, or a value is on its way that causes the call.
+   * When a value is needed, because a machine wants to be called. {@link Times#NEVER} if no machine
+   * does, or a value is on its way that causes the call.
    */
   long wakeUpDeadline(Voters voters, long now) {
     if (wakeUpAt == Long.MAX_VALUE || (lastInstance > askedAfter && last >= wakeUpAt)) {

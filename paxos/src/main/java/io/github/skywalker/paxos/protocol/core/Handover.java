@@ -1,10 +1,9 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Times;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Times;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,10 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
 import java.util.function.BooleanSupplier;

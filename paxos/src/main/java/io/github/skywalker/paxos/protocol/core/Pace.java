@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
 import io.github.skywalker.paxos.protocol.Times;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 
 /**
  * Decides when the next round may begin while earlier ones are open. A round is an instance, or a

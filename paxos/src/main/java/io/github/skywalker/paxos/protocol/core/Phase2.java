@@ -1,11 +1,10 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.util.NotInlined;
 import java.util.Collections;
@@ -193,7 +192,9 @@ final class Phase2 {
     return markedBatch(batch, now);
   }
 
-  /** Marks full disks and targets in the batch, so that all replicas refuse alike. Rules C15, O9. */
+  /**
+   * Marks full disks and targets in the batch, so that all replicas refuse alike. Rules C15, O9.
+   */
   private Value markedBatch(List<Entry> entries, long now) {
     return Value.batch(
         entries, time.give(window.next(), voters, now), shortages.marksFor(voters.nodes()));

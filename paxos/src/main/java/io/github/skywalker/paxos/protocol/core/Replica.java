@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
@@ -8,6 +7,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;

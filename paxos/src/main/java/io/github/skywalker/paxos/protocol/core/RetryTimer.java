@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.protocol.core;
 
 import io.github.skywalker.paxos.protocol.Times;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;

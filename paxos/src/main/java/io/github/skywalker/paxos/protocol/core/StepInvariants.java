@@ -64,7 +64,10 @@ final class StepInvariants {
     return now;
   }
 
-  /** A leader is a voting member, in its own promised ballot of the present epoch. Rules L4, M3, M6, V2. */
+  /**
+   * A leader is a voting member, in its own promised ballot of the present epoch. Rules L4, M3, M6,
+   * V2.
+   */
   private void checkLeader(Ballot ballot) {
     Invariant.check(ballot.node() == self, "This node leads in the ballot of another one");
     Invariant.check(ballot.equals(promised), "This node leads in a ballot that is not its promise");

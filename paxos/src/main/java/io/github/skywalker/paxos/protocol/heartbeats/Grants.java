@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.protocol.heartbeats;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.core.Message.Learn;
 import io.github.skywalker.paxos.protocol.core.Message.Learned;

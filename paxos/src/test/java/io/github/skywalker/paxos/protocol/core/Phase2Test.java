@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.Plain;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.core.Message.Accept;
 import io.github.skywalker.paxos.protocol.core.Message.Promise;
 import io.github.skywalker.paxos.protocol.core.Message.Report;

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.protocol.core;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -9,6 +8,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.Plain;
+import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.paxos.protocol.heartbeats.GrantStamp;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.protocol.Times;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.protocol.Times;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
