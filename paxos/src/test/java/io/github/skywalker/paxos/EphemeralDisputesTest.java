@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -177,6 +179,60 @@ final class EphemeralDisputesTest {
     lab.await(4, State.SERVING);
     assertEquals(Status.OK, lab.resolve(4, 4).status());
     assertEquals(before + 11, lab.read(5));
+  }
+
+  /** The killed member keeps its place during the dispute, so a new node must not wait for it. */
+  @Test
+  void aCorrectedReleaseIsRolledOutIfTheOthersWaitInDisputeBesideAKilledMember()
+      throws IOException {
+    beginDispute(0);
+    lab.throwing.addAll(List.of(0, 1, 2));
+    assertNotEquals(
+        Status.OK,
+        lab.cluster.node(1).group("g").propose(TestCluster.bytes("bad")).join().status());
+    List.of(0, 1, 2).forEach(place -> lab.await(place, State.WAITING));
+    lab.cluster.worlds.get(0).losesTo = node -> true;
+    Node old = lab.cluster.node(1);
+    awaitHealth(old, Remedy.CORRECT_MACHINE.advice);
+    assertFalse(old.health().toString().contains(Remedy.NAME_STATE.advice));
+    assertEquals(Status.CONFLICT, lab.resolve(1, 1).status());
+
+    startAndAwait(3);
+    lab.cluster.stop(2);
+
+    awaitHealth(old, Remedy.NAME_STATE.advice);
+    assertEquals(Status.OK, lab.resolve(3, 3).status());
+    assertEquals(11, lab.read(3));
+  }
+
+  /** The steps of "End a dispute". The cause begins a further dispute during its correction. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSameStepsEndADisputeOnBothKindsOfNodes(boolean isEphemeral) throws IOException {
+    if (!isEphemeral) {
+      lab.close();
+      lab = new FaultyCounters(lab.cluster.dataDirectory(0).resolve("second"));
+    }
+    int commands = 0;
+    for (int place = 0; place < 3; place++) {
+      if (place < 2) {
+        beginDispute(2);
+        commands += FaultyCounters.DIGEST_INSTANCES;
+        awaitHealth(lab.cluster.node(1), Remedy.NAME_STATE.advice);
+        assertEquals(Status.OK, lab.resolve(1, 1).status());
+        Wait.seconds(30).until(() -> lab.report(2).dispute().isEmpty());
+        lab.await(2, State.SERVING);
+      }
+      if (isEphemeral) {
+        startAndAwait(3 + place);
+        lab.cluster.stop(place);
+      } else {
+        lab.cluster.stop(place);
+        startAndAwait(place);
+      }
+    }
+
+    assertEquals(commands, lab.read(isEphemeral ? 5 : 2));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.group.copy.SurvivingNode;
 import io.github.skywalker.paxos.group.copy.Vote;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.runtime.codec.LogRecordCodec;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;
@@ -275,8 +276,8 @@ public final class CatalogRecovery {
   }
 
   private boolean hasMajority(CatalogGroup row) {
-    return 2 * row.getMembersList().stream().filter(copies::containsKey).count()
-        > row.getMembersCount();
+    return Majority.isReached(
+        row.getMembersList().stream().filter(copies::containsKey).count(), row.getMembersCount());
   }
 
   /**

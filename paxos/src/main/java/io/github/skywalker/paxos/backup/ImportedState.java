@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.paxos.group.copy.StateFiles;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.proto.FirstState;
 import io.github.skywalker.proto.ImportAnswer;
 import io.github.skywalker.proto.ImportStep;
@@ -312,7 +313,7 @@ final class ImportedState {
   }
 
   private boolean isMajority(int count) {
-    return 2 * count > members.size();
+    return Majority.isReached(count, members.size());
   }
 
   private void requireMajority() throws IOException {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.digest.StateComparison;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.life.Decision;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
@@ -413,7 +414,7 @@ public final class Disputes {
       told.addAll(roles.witnesses());
     }
     List<Integer> silent = told.stream().filter(each -> !answers.containsKey(each)).toList();
-    return 2 * silent.size() > told.size()
+    return Majority.isReached(silent.size(), told.size())
         ? result(
             Status.UNAVAILABLE,
             "the decision is stored here, but the nodes "

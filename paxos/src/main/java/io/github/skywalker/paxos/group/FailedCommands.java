@@ -10,6 +10,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.machine.Skip;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -260,7 +261,7 @@ public final class FailedCommands {
           parts.roles().full().stream()
               .filter(node -> node == context.node() || isStuck(answers.get(node), failure))
               .count();
-      return stuck + parts.roles().witnesses().size() > parts.roles().full().size() - stuck;
+      return Majority.isReached(stuck + parts.roles().witnesses().size(), parts.roles().size());
     }
 
     private boolean isStuck(@Nullable MachinesTold answer, MachineFailure failure) {

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Survey;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.Comparator;
@@ -52,8 +53,12 @@ public final class GroupCopies {
         failure == null ? 0 : failure.instance());
   }
 
+  private ReplicaFacts factsOf(int node) {
+    return services.peers().facts().find(node, parts.id());
+  }
+
   private Copy heard(int node) {
-    return node == context.node() ? own() : services.peers().copies().find(node, parts.id());
+    return node == context.node() ? own() : factsOf(node).copy();
   }
 
   /** Returns whether the machines of a replica hang, as far as its node has reported. */
@@ -64,11 +69,10 @@ public final class GroupCopies {
   /** Returns the most advanced other member that votes and executes; 0 if there is none. */
   int workingMember() {
     return parts.roles().fullExcept(context.node()).stream()
-        .filter(node -> services.peers().copies().executes(node, parts.id()))
-        .map(this::heard)
-        .filter(Copy::votes)
-        .max(Comparator.comparingLong(Copy::upTo))
-        .map(Copy::node)
+        .map(this::factsOf)
+        .filter(ReplicaFacts::canLead)
+        .max(Comparator.comparingLong(ReplicaFacts::chosenUpTo))
+        .map(ReplicaFacts::node)
         .orElse(0);
   }
 

@@ -42,7 +42,7 @@ final class GroupDeliveries implements Deliveries {
   /** Only with fast failover is the first report of each process news to the replica. */
   @Override
   public boolean isUnopenedAt(int node) {
-    return options.fastFailover() && peers.copies().lacks(node, options.id());
+    return options.fastFailover() && peers.facts().find(node, options.id()).isAbsent();
   }
 
   @Override

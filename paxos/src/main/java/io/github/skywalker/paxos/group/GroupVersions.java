@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.group.checkpoint.NewMachines;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   private final ReplicaStatus status;
   private final NodeServices services;
-  private final PeerVersions peers;
+  private final PeerFacts peers;
   private final NewMachines newMachines;
 
   /** Until then, other members may still be opening the group. */
@@ -79,7 +80,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     this.options = context.options();
     this.status = status;
     this.services = services;
-    this.peers = services.peers().versions();
+    this.peers = services.peers().facts();
     this.newMachines = newMachines;
     this.openedBy = context.clock().nanos() + 2 * services.resources().options().lease().toNanos();
     this.supported = SupportedVersions.of(options.machines());
@@ -132,31 +133,39 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
         && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
   }
 
+  /** Whether all nodes know the entry that raises versions. */
+  private boolean hasFormat4() {
+    return services.resources().storage().directory().finalizedFormat() >= 4;
+  }
+
   private IntStream machineIds() {
     return options.machines().stream().mapToInt(StateMachine::machineId);
   }
 
-  private PeerVersions.@Nullable Reported find(int node, GroupView view) {
-    PeerVersions.Reported reported = peers.isWitness(node) ? null : peers.find(node, options.id());
-    return reported == null || view.hasOtherFounders(reported.founders()) ? null : reported;
+  /**
+   * Returns the report of a peer's present process, which may have another release than the last.
+   */
+  private @Nullable ReplicaFacts find(int node) {
+    ReplicaFacts peer = peers.find(node, options.id());
+    boolean counts = node != self && peer.isUp() && peer.progress().isCurrent();
+    return counts && peer.isReported() && !peer.isWitness() ? peer : null;
   }
 
   private Nodes nodes(GroupView view) {
     Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>());
-    nodes.absent.addAll(MemberRoles.of(view.membership(), peers::isWitness).full());
+    nodes.absent.addAll(
+        MemberRoles.of(view.membership(), services.peers().grants()::isWitness).full());
     nodes.supported.put(self, supported);
     if (view.participation() == Participation.VOTES) {
       nodes.absent.remove(self);
     }
     for (int node : peers.nodes()) {
-      PeerVersions.Reported reported = find(node, view);
-      if (reported == null
-          || (reported.participation() == Participation.ENDED
-              && !view.membership().contains(node))) {
+      ReplicaFacts reported = find(node);
+      if (reported == null || (reported.hasFailed() && !view.membership().contains(node))) {
         continue;
       }
       nodes.supported.put(node, reported.versions().supported());
-      if (reported.participation() == Participation.VOTES) {
+      if (reported.votes()) {
         nodes.absent.remove(node);
       }
     }
@@ -170,7 +179,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     GroupView view = status.view();
     if (isNew()) {
       return firstRaise(view);
-    } else if (!peers.hasFormat4() || !options.autoRaiseVersions() || !allMembersAreAhead(view)) {
+    } else if (!hasFormat4() || !options.autoRaiseVersions() || !allMembersAreAhead(view)) {
       return null;
     }
     Nodes nodes = nodes(view);
@@ -220,8 +229,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
   private boolean allMembersAreAhead(GroupView view) {
     for (Member member : view.membership().members()) {
-      if (member.nodeId() != self && !peers.isWitness(member.nodeId())) {
-        PeerVersions.Reported reported = find(member.nodeId(), view);
+      if (member.nodeId() != self && !services.peers().grants().isWitness(member.nodeId())) {
+        ReplicaFacts reported = find(member.nodeId());
         if (reported == null || view.versions().covers(reported.versions().supported())) {
           return false;
         }
@@ -255,7 +264,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private MachineVersions expected(GroupView view) {
     if (isNew()) {
       return firstVersions(nodes(view));
-    } else if (!options.autoRaiseVersions() || !peers.hasFormat4()) {
+    } else if (!options.autoRaiseVersions() || !hasFormat4()) {
       return view.versions();
     }
     Nodes nodes = nodes(view);
@@ -292,7 +301,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     if (view.membership().members().isEmpty()) {
       reasons.add("this node does not know the members yet");
     }
-    if (!peers.hasFormat4()) {
+    if (!hasFormat4()) {
       reasons.add(
           "versions need format 4, so run \"skywalker finalize-upgrade\" when all nodes have the"
               + " new library");
@@ -369,7 +378,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns why a node must not become a member; empty if it may. */
   Optional<String> whyTooOld(int node) {
     GroupView view = status.view();
-    PeerVersions.Reported reported = find(node, view);
+    ReplicaFacts reported = find(node);
     if (reported == null || view.membership().contains(node)) {
       return Optional.empty();
     }

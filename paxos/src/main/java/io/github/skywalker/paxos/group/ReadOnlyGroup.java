@@ -6,6 +6,7 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -131,6 +132,11 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** Whether {@link #awaitsVersions} can become true without a change of the replica. */
   public boolean mayAwaitVersions() {
     return parts.newMachines().areAllUnused() && versions.canRise();
+  }
+
+  /** See {@link GroupVersions#report}. */
+  public VersionReport versions() {
+    return versions.report();
   }
 
   /** See {@link GroupVersions#warning}. */

@@ -99,7 +99,7 @@ public final class ReplicaSurvey {
     for (int node : life.view().dispute().waiters().nodes()) {
       boolean isMember = status.view().membership().contains(node);
       if (services.facts().hasLostState(node, isMember)
-          || (!isMember && peers.copies().lacks(node, context.options().id()))) {
+          || (!isMember && peers.facts().find(node, context.options().id()).isAbsent())) {
         life.post(new LifeEvent.ReplicaGone(node));
       }
     }

@@ -9,14 +9,15 @@ import io.github.skywalker.paxos.managed.placement.FailedMembers;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
-import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
-import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
+import io.github.skywalker.paxos.protocol.life.Remedy;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.protocol.life.Takeover;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -153,9 +154,10 @@ final class Arrival {
     brokenSince = new TreeMap<>();
     if (lacking.isEmpty()) {
       for (CatalogGroup row : view.catalog().groups()) {
-        if (isAwaited(row)) {
+        Takeover takeover = judge(row);
+        if (takeover == Takeover.AWAITED) {
           lacking.add(row.getId());
-        } else if (isIncomplete(row)) {
+        } else if (takeover == Takeover.LOST) {
           brokenSince.put(row.getId(), before.getOrDefault(row.getId(), now));
         }
       }
@@ -173,48 +175,43 @@ final class Arrival {
   private String describe(int group) {
     CatalogGroup row = view.catalog().group(group);
     String prefix = "this node is new, and groups such as " + view.labels().ofGroup(group);
+    GroupFacts facts = row == null ? null : view.facts(row);
     if (view.catalog().isPaused()) {
       return prefix + " cannot move to it. Moves are paused; run \"skywalker resume-moves\"";
-    } else if (row != null && isDisputed(row)) {
+    } else if (facts != null && facts.has(ReplicaFacts::canBeNamed)) {
       return prefix
           + " are in dispute, so the next node that closes could end the only right state."
           + " See \"skywalker dispute\", and decide with \"skywalker resolve-dispute\"";
-    } else if (row != null && hasOnlyFaultyStates(row)) {
+    } else if (facts != null && Remedy.of(facts, true) != Remedy.NONE) {
       return prefix
-          + " lack a member, and have no working state to copy. Start their other members. If the"
-          + " state that a decision has named is lost, name another one with \"skywalker"
-          + " resolve-dispute\". Otherwise restore or delete these groups";
+          + " still lack a member, and have no working state to copy. "
+          + Remedy.of(facts, true).advice;
     }
     return prefix
         + " still lack a member. \"skywalker moves\" shows the copies, and \"skywalker status\""
         + " their obstacles";
   }
 
-  /** Replicas that wait have only their checkpoints and logs, which move. Rules H15, J13. */
-  private boolean isDisputed(CatalogGroup row) {
-    return view.copies(row).stream()
-        .anyMatch(copy -> copy.condition() == StateCondition.IN_DISPUTE);
-  }
-
-  private boolean hasOnlyFaultyStates(CatalogGroup row) {
-    List<Copy> copies = view.copies(row);
-    return copies.stream().anyMatch(Copy::isImpaired)
-        && copies.stream().noneMatch(Copy::mayBeRight);
-  }
-
-  /** Whether the state of a member would end with its node, if that closed now. */
-  private boolean cannotTakeOver(CatalogGroup row) {
-    return isEphemeral && (view.catalog().isPaused() || isDisputed(row));
-  }
-
   private boolean isAwaited(@Nullable CatalogGroup row) {
-    return row != null && isIncomplete(row) && !isBroken(row);
+    return row != null && judge(row) == Takeover.AWAITED;
   }
 
-  private boolean isIncomplete(CatalogGroup row) {
-    return row.getMembersList().contains(view.self())
-        ? hasMissedItsEntry(row) || isAboutToShrink(row)
-        : lacksMember(row) || cannotTakeOver(row);
+  private Takeover judge(CatalogGroup row) {
+    GroupFacts facts = view.facts(row);
+    CatalogNode self = view.catalog().node(view.self());
+    Takeover takeover = Takeover.NONE;
+    if (row.getMembersList().contains(view.self())) {
+      takeover =
+          hasMissedItsEntry(row) || isAboutToShrink(row, facts)
+              ? Takeover.awaiting(facts)
+              : takeover;
+    } else if (self != null && Placement.Site.stays(self)) {
+      takeover =
+          hasFreePlace(row)
+              ? Takeover.awaiting(facts)
+              : Takeover.of(facts, self.getWitness(), isEphemeral, view.catalog().isPaused());
+    }
+    return takeover == Takeover.AWAITED && FailedMembers.isGivenUp(row) ? Takeover.LOST : takeover;
   }
 
   /** A new member votes only when it has executed the change that adds it. */
@@ -224,27 +221,21 @@ final class Arrival {
   }
 
   /** After a restart, the catalog may still take running members for nodes that close. */
-  private boolean isAboutToShrink(CatalogGroup row) {
+  private boolean isAboutToShrink(CatalogGroup row, GroupFacts facts) {
     return isEphemeral
         && ((row.hasMove() && row.getMove().getTo() == 0)
-            || row.getMembersList().stream()
-                .anyMatch(node -> view.isUp(node) && isGone(node, row)));
+            || facts.has(each -> each.isUp() && each.isGone()));
   }
 
-  private boolean lacksMember(CatalogGroup row) {
-    CatalogNode self = view.catalog().node(view.self());
-    if (self == null || !Placement.Site.stays(self)) {
-      return false;
+  /** A witness can take only a place that is free for a witness. */
+  private boolean hasFreePlace(CatalogGroup row) {
+    int members = row.getMembersCount();
+    if (!view.isWitness(view.self())) {
+      return members < wanted(row);
     }
-    if (self.getWitness()) { // It can take only a place that is free for a witness.
-      List<Integer> witnesses = view.rolesOf(row).witnesses();
-      int members = row.getMembersCount();
-      return row.getMove().getTo() == view.self()
-          || witnesses.stream().anyMatch(node -> isGone(node, row))
-          || (members < wanted(row) && witnesses.size() < WitnessBounds.most(members + 1));
-    }
-    return row.getMembersCount() < wanted(row)
-        || row.getMembersList().stream().anyMatch(node -> isGone(node, row));
+    return row.getMove().getTo() == view.self()
+        || (members < wanted(row)
+            && view.rolesOf(row).witnesses().size() < WitnessBounds.most(members + 1));
   }
 
   /** While moves are paused, a node that can return from a stop does not wait for growth. */
@@ -261,36 +252,5 @@ final class Arrival {
                     .map(node -> Placement.Site.of(node, true, false))
                     .toList()))
         : row.getReplicas();
-  }
-
-  /**
-   * A member that is only down may return with its replica, and a drained one keeps running. Rule
-   * J15.
-   */
-  private boolean isGone(int id, CatalogGroup row) {
-    CatalogNode node = view.catalog().node(id);
-    if (node == null) {
-      return true;
-    }
-    return view.isUp(id)
-        ? node.getEphemeral() && !Placement.Site.stays(node)
-        : node.getEphemeral() || !Placement.Site.stays(node) || row.getMove().getFrom() == id;
-  }
-
-  private boolean mayReturn(int node, CatalogGroup row) {
-    return !isGone(node, row) && !view.hasFailed(node, row.getId());
-  }
-
-  /**
-   * Whether a group can get no member without a recovery, so that it must not keep the node out of
-   * service. A group with a majority can be repaired whatever its states are, and the next stop
-   * would destroy it. Rule J16.
-   */
-  private boolean isBroken(CatalogGroup row) {
-    List<Copy> copies = view.copies(row);
-    long mayVote =
-        copies.stream().filter(copy -> copy.votes() || mayReturn(copy.node(), row)).count();
-
-    return 2 * mayVote <= copies.size() || FailedMembers.isGivenUp(row);
   }
 }

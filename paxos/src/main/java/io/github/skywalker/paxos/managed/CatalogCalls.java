@@ -338,7 +338,7 @@ final class CatalogCalls implements Catalog {
     CatalogMove change = CatalogMove.newBuilder().setFrom(move.getFrom()).setTo(to).build();
     if (view.catalog().allows(group, change, member -> true)
         && !view.catalog()
-            .allows(group, change, member -> view.copy(member, group.getId()).votes())) {
+            .allows(group, change, member -> view.replica(member, group.getId()).votes())) {
       throw new NodeException(
           Status.UNAVAILABLE,
           ManualMove.refusal(

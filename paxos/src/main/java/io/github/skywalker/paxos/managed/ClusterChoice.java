@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.proto.Member;
 import io.github.skywalker.proto.NodeCard;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class ClusterChoice {
     for (NodeCard card : cards.stream().filter(each -> each.getObstacle().isEmpty()).toList()) {
       Set<Integer> running = runningNodes(card);
       long found = running.stream().filter(answered::contains).count();
-      if (2 * found > running.size() || now - since >= PATIENCE.toNanos()) {
+      if (Majority.isReached(found, running.size()) || now - since >= PATIENCE.toNanos()) {
         return new Choice(card, null);
       }
       doubt =

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -377,7 +378,7 @@ final class GroupEndings {
       nodes.add(row.getMove().getTo());
       nodes.remove(0);
       boolean shrinks = row.hasMove() && row.getMove().getTo() == 0;
-      int majority = (row.getMembersCount() - (shrinks ? 1 : 0)) / 2 + 1;
+      int majority = Majority.of(row.getMembersCount() - (shrinks ? 1 : 0));
       return new EndedGroup(row.getId(), row.getName(), List.copyOf(nodes), majority);
     }
 

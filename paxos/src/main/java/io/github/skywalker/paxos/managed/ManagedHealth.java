@@ -4,18 +4,13 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
+import io.github.skywalker.paxos.controllers.health.Warnings;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Layouts;
-import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.moves.FailedReplicas;
-import io.github.skywalker.paxos.managed.moves.Outages;
-import io.github.skywalker.paxos.managed.moves.Planner;
-import io.github.skywalker.paxos.managed.moves.TypeVersions;
-import io.github.skywalker.paxos.managed.replicas.OpenFailures;
-import io.github.skywalker.paxos.managed.replicas.ReplicaRemoval;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.util.Clock;
@@ -23,9 +18,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +30,7 @@ final class ManagedHealth implements HealthCheck.Managed {
   private final Layouts layouts;
   private final NearestReplicas nearest;
   private final ClusterView view;
-  private final MessageHolds holds;
-  private final Registration registration;
-  private final Arrival arrival;
-  private final SelfDrain drain;
-  private final RequiredGroups required;
-  private final ReplicaRemoval removal;
-  private final Tasks tasks;
-  private final Outages outages;
-  private final TypeVersions typeVersions;
-  private final Planner planner;
-  private final OpenFailures openFailures;
-  private final JoinedCluster cluster;
+  private final ManagedParts parts;
 
   /**
    * Whether the node has started with static groups and without a cluster. It serves them at once.
@@ -61,21 +42,10 @@ final class ManagedHealth implements HealthCheck.Managed {
     this.clock = clock;
     this.management = management;
     this.nearest = nearest;
+    this.parts = parts;
     this.view = parts.view();
-    this.holds = parts.holds();
-    this.registration = parts.registration();
-    this.arrival = parts.arrival();
-    this.drain = parts.drain();
-    this.required = parts.required();
-    this.removal = parts.removal();
-    this.tasks = parts.tasks();
-    this.outages = parts.outages();
-    this.typeVersions = parts.typeVersions();
-    this.planner = parts.planner();
-    this.openFailures = parts.openFailures();
-    this.cluster = parts.cluster();
     this.layouts = new Layouts(view);
-    this.isConverting = cluster.card() == null && !parts.groups().present().isEmpty();
+    this.isConverting = parts.cluster().card() == null && !parts.groups().present().isEmpty();
   }
 
   /** See {@link Catalog#layout}. */
@@ -98,10 +68,10 @@ final class ManagedHealth implements HealthCheck.Managed {
     return isConverting
         ? null
         : Stream.of(
-                drain.obstacle(),
+                parts.drain().obstacle(),
                 management.whyNotStarted(),
-                arrival.obstacle(),
-                required.obstacle())
+                parts.arrival().obstacle(),
+                parts.required().obstacle())
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
@@ -131,55 +101,63 @@ final class ManagedHealth implements HealthCheck.Managed {
     return self != null && self.getEphemeral();
   }
 
+  /** A recovery can lose data, so the health advises none for a short silence. */
+  @Override
+  public Tenure tenure(int node) {
+    boolean isKnown =
+        view.catalog().node(node) != null && parts.outages().mayAdviseRecovery(List.of(node));
+    return isKnown ? view.tenure(node, false) : Tenure.LASTING;
+  }
+
+  @Override
+  public boolean hasCatalog() {
+    CatalogGroup row = view.catalog().group(Catalog.GROUP);
+    return row != null && view.hasMajority(row);
+  }
+
   @Override
   public Stream<HealthCheck.Unopened> unopened() {
-    return openFailures.problems();
+    return parts.openFailures().problems();
   }
 
   @Override
   public boolean cannotOpen() {
-    return management.hasStarted() && !openFailures.isEmpty();
+    return management.hasStarted() && !parts.openFailures().isEmpty();
   }
 
   @Override
   public List<Health.Problem> warnings() {
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    SortedMap<Integer, String> steps = tasks.slow();
-    steps.putAll(planner.warnings());
-    steps.putAll(tasks.failures());
-    steps.forEach(
-        (key, why) ->
-            found.computeIfAbsent(why, none -> new TreeSet<>()).add(key < 0 ? Catalog.GROUP : key));
+    Warnings found = new Warnings();
+    SortedMap<Integer, String> steps = parts.tasks().slow();
+    steps.putAll(parts.planner().warnings());
+    steps.putAll(parts.tasks().failures());
+    steps.forEach((key, why) -> found.add(why, key < 0 ? Catalog.GROUP : key));
     Stream.of(
             isConverting ? management.whyNotStarted() : null,
-            outages.held(),
-            registration.warning(),
-            holds.warning(clock.nanos()))
-        .filter(Objects::nonNull)
-        .forEach(why -> found.put(why, new TreeSet<>(List.of(Catalog.GROUP))));
-    FailedReplicas.report(view.catalog())
-        .forEach((group, why) -> found.put(why, new TreeSet<>(List.of(group))));
-    typeVersions.warnings().forEach(old -> found.put(old.reason(), old.groups()));
-    removal.warning().ifPresent(kept -> found.put(kept.reason(), kept.groups()));
-    return found.entrySet().stream()
-        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
-        .toList();
+            parts.outages().held(),
+            parts.registration().warning(),
+            parts.holds().warning(clock.nanos()))
+        .forEach(why -> found.add(why, Catalog.GROUP));
+    FailedReplicas.report(view.catalog()).forEach((group, why) -> found.add(why, group));
+    Stream.concat(parts.typeVersions().warnings().stream(), parts.removal().warning().stream())
+        .forEach(each -> each.groups().forEach(group -> found.add(each.reason(), group)));
+    return found.list();
   }
 
   private Layout layout(Collection<CatalogGroup> shown) {
     List<String> notes =
         Stream.of(
-                Stream.of(management.whyNotStarted(), outages.held()),
+                Stream.of(management.whyNotStarted(), parts.outages().held()),
                 layouts.notesOnSpace(shown),
                 FailedReplicas.report(view.catalog()).values().stream())
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
     return layouts.of(
-        cluster.id(),
+        parts.cluster().id(),
         shown,
         notes,
         nearest.zones().all(),
-        node -> outages.absenceOf(node, clock.nanos()));
+        node -> parts.outages().absenceOf(node, clock.nanos()));
   }
 }

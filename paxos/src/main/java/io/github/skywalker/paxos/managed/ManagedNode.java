@@ -5,9 +5,8 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.HealthCheck;
-import io.github.skywalker.paxos.controllers.health.PeerGroups;
-import io.github.skywalker.paxos.controllers.health.PeerReplicas;
 import io.github.skywalker.paxos.controllers.masters.LinkWatch;
 import io.github.skywalker.paxos.controllers.masters.MasterPreferences;
 import io.github.skywalker.paxos.group.ResultCounter;
@@ -37,7 +36,6 @@ import io.github.skywalker.paxos.managed.requests.FeedRequests;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.paxos.managed.requests.RequestServer;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
@@ -73,8 +71,7 @@ public final class ManagedNode {
       NodeResources resources,
       JoinedCluster cluster,
       Network network,
-      PeerGroups peers,
-      Grants grants,
+      FactReader facts,
       IntFunction<Map<String, String>> attributes,
       HostedGroups groups,
       NodeCheckpoints checkpoints,
@@ -89,8 +86,7 @@ public final class ManagedNode {
     CatalogMachine machine =
         new CatalogMachine(
             resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
-    ClusterView view =
-        new ClusterView(resources, machine::state, groups, peers, grants, attributes);
+    ClusterView view = new ClusterView(resources, machine::state, groups, facts, attributes);
     resources.labels().use(new CatalogLabels(machine::state));
     groups.use(new FactsInCatalog(view));
 
@@ -108,13 +104,12 @@ public final class ManagedNode {
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
     Couriers couriers = new Couriers(resources, view, access, holds, betweenGroups);
     Outages outages = new Outages(view, options);
-    TypeVersions typeVersions = new TypeVersions(view, peers);
+    TypeVersions typeVersions = new TypeVersions(view, facts.peers());
     Planner planner =
         new Planner(options, clock, view, machine, outages, typeVersions, tasks, access);
     PreferenceWatch preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
     ReplicaRemoval removal = new ReplicaRemoval(resources, groups);
-    OpenFailures openFailures =
-        new OpenFailures(view, new PeerReplicas(resources.nodeId(), peers, grants, clock));
+    OpenFailures openFailures = new OpenFailures(view);
     FormerVotes votes = new FormerVotes(resources, network, view, groups);
     LocalReplicas replicas =
         new LocalReplicas(

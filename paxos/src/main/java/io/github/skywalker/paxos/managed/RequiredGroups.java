@@ -44,7 +44,7 @@ record RequiredGroups(Collection<String> names, ClusterView view, Outages outage
   private String lackOfMajority(CatalogGroup row) {
     List<Integer> missing =
         row.getMembersList().stream()
-            .filter(node -> !view.replica(node, row.getId()).isVoting())
+            .filter(node -> !view.replica(node, row.getId()).votes())
             .toList();
     return "the required group \""
         + row.getName()

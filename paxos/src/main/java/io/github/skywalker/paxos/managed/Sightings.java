@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer;
@@ -116,6 +117,6 @@ final class Sightings {
   }
 
   boolean hasMajority(CatalogGroup row) {
-    return 2 * voters(row).size() > row.getMembersCount();
+    return Majority.isReached(voters(row).size(), row.getMembersCount());
   }
 }

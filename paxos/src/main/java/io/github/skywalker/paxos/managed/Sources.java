@@ -69,15 +69,13 @@ final class Sources {
         group,
         members.stream()
             .sorted(
-                Comparator.<Integer, Boolean>comparing(
-                        node -> !view.replica(node, group).isVoting())
+                Comparator.<Integer, Boolean>comparing(node -> !view.replica(node, group).votes())
                     .thenComparing(node -> node != view.self())
                     .thenComparing(node -> !view.executes(node, group))
                     .thenComparing(node -> node == leader))
             .limit(
                 Math.max(
-                    1,
-                    members.stream().filter(node -> view.replica(node, group).isVoting()).count()))
+                    1, members.stream().filter(node -> view.replica(node, group).votes()).count()))
             .toList());
   }
 
@@ -86,8 +84,8 @@ final class Sources {
         .anyMatch(
             node ->
                 view.isUp(node)
-                    && !view.hasOpened(node, row.getId())
-                    && !view.hasFailed(node, row.getId()));
+                    && !view.replica(node, row.getId()).isReported()
+                    && !view.replica(node, row.getId()).hasFailed());
   }
 
   private CompletableFuture<Catalog.Taken> checkpoint(int group, List<Integer> nodes) {

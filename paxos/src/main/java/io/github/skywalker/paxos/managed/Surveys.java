@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
@@ -11,6 +10,8 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -115,7 +116,7 @@ final class Surveys {
   private Map<Integer, SurveyAnswer> requireMajority(
       Map<Integer, SurveyAnswer> answers, List<Integer> members) {
     List<Integer> silent = members.stream().filter(node -> !answers.containsKey(node)).toList();
-    if (2 * silent.size() >= members.size()) {
+    if (Majority.isLostWithout(silent.size(), members.size())) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "node "
@@ -163,14 +164,14 @@ final class Surveys {
           .setCatalogUpTo(
               isSelf ? view.catalogUpTo() : view.replica(node, Catalog.GROUP).chosenUpTo());
       for (int group : question.getGroupsList()) {
-        if ((isSelf && isOpening.test(group)) || view.hasOpened(node, group)) {
-          Layout.Replica replica = view.replica(node, group);
+        if ((isSelf && isOpening.test(group)) || view.replica(node, group).isReported()) {
+          ReplicaFacts replica = view.replica(node, group);
           answer
               .addReplicasBuilder()
               .setGroup(group)
               .setNode(node)
-              .setIsOpening(!view.hasOpened(node, group))
-              .setVotes(replica.isVoting())
+              .setIsOpening(!view.replica(node, group).isReported())
+              .setVotes(replica.votes())
               .setChosenUpTo(replica.chosenUpTo())
               .setDeletedUpTo(isSelf ? deletedByWitness(group) : 0);
         }

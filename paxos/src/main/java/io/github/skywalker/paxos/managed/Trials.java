@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Comparator;
@@ -118,14 +119,15 @@ final class Trials {
     }
     replicas.follow(row.getId());
     return new Trial(
-        row.getId(), view.copies(row).stream().mapToLong(Copy::upTo).max().orElse(0), now);
+        row.getId(), view.facts(row).copies().stream().mapToLong(Copy::upTo).max().orElse(0), now);
   }
 
   /** Whether the members can send the group, and their machines do not all hang. */
   private boolean canBeTried(CatalogGroup row) {
-    return view.hasMajority(row)
+    GroupFacts facts = view.facts(row);
+    return facts.hasMajority()
         && !row.getFailedList().contains(view.self())
-        && view.copies(row).stream()
+        && facts.copies().stream()
             .anyMatch(copy -> copy.isIntact() || copy.condition() == StateCondition.WAITING);
   }
 

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.node;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -9,7 +8,7 @@ import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.controllers.disk.LogWatch;
 import io.github.skywalker.paxos.controllers.disk.VolumeKeeper;
 import io.github.skywalker.paxos.controllers.disk.WitnessLog;
-import io.github.skywalker.paxos.controllers.health.HeardCopies;
+import io.github.skywalker.paxos.controllers.health.ReplicaCheck;
 import io.github.skywalker.paxos.controllers.masters.ClockWatch;
 import io.github.skywalker.paxos.controllers.masters.FirstMasters;
 import io.github.skywalker.paxos.controllers.masters.MasterBalancer;
@@ -22,7 +21,6 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.HeartbeatState;
 import io.github.skywalker.paxos.group.NodeServices;
-import io.github.skywalker.paxos.group.PeerCopies;
 import io.github.skywalker.paxos.group.PeerEvents;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
@@ -89,14 +87,14 @@ public final class NodeGroups {
     this.resources = resources;
     this.peers = peers;
     this.open = open;
-    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants, readOnly);
-    PeerCopies copies = new HeardCopies(peers.hosted, peers.grants, clock);
+    this.witnessLog = new WitnessLog(resources, peers.facts, readOnly);
+
     this.firstMasters =
-        new FirstMasters(resources.nodeId(), clock, peers.grants, peers.heartbeats, copies);
+        new FirstMasters(resources.nodeId(), clock, peers.grants, peers.heartbeats, peers.facts);
     this.services =
         new NodeServices(
             resources,
-            peerServices(copies),
+            peerServices(),
             limits(),
             new Changes(),
             new ResultCounter(options.observer()),
@@ -135,7 +133,7 @@ public final class NodeGroups {
                 peers.heartbeats,
                 monitors.links,
                 readOnly.values(),
-                group -> monitors.replicas.workingFullMembers(group, clock.nanos())),
+                group -> ReplicaCheck.workingMembers(group, peers.facts.of(group))),
             services.peers().events());
     this.handlers =
         new GroupHandlers(
@@ -149,7 +147,7 @@ public final class NodeGroups {
     return group != null && group.heartbeats().hasNews();
   }
 
-  private NodeServices.Peers peerServices(PeerCopies copies) {
+  private NodeServices.Peers peerServices() {
     return new NodeServices.Peers(
         peers.network,
         peers.grants,
@@ -165,9 +163,7 @@ public final class NodeGroups {
         new CheckpointTransport(
             resources.options(), resources.world(), resources.loops(), peers.network),
         peers.comparison,
-        new HeardVersions(
-            peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
-        copies,
+        peers.facts,
         firstMasters,
         witnessLog,
         new PeerEvents(
@@ -231,14 +227,8 @@ public final class NodeGroups {
 
   /** The backlog of a group that can neither add nor deliver messages fills no target. Rule O9. */
   private boolean canSend(Group group) {
-    long now = resources.clock().nanos();
-    Membership membership = group.view().membership();
-    long heard =
-        membership.members().stream()
-            .map(Member::nodeId)
-            .filter(node -> node == resources.nodeId() || peers.grants.hears(node, now))
-            .count();
-    return !group.life().view().isStopped() && heard >= membership.majority();
+    return !group.life().view().isStopped()
+        && peers.facts.reachesMajority(group.view().membership());
   }
 
   private void start() throws IOException {

@@ -15,7 +15,9 @@ import io.github.skywalker.paxos.controllers.health.ServiceMonitor;
 import io.github.skywalker.paxos.controllers.health.SizeCheck;
 import io.github.skywalker.paxos.controllers.health.StartProgress;
 import io.github.skywalker.paxos.controllers.health.StatisticsReader;
+import io.github.skywalker.paxos.controllers.health.Symptoms;
 import io.github.skywalker.paxos.controllers.health.WarningLog;
+import io.github.skywalker.paxos.controllers.health.Warnings;
 import io.github.skywalker.paxos.controllers.masters.LinkWatch;
 import io.github.skywalker.paxos.controllers.time.TimeCheck;
 import io.github.skywalker.paxos.group.LogReaders;
@@ -34,9 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,7 +146,6 @@ public final class NodeMonitors {
         List.of(
             ReadOnlyGroup::versionWarning,
             group -> group.life().warning(),
-            group -> group.life().dispute().describe(resources.labels()),
             group -> group.status().hangs() ? HANGS : null,
             witnessLog::warning);
     this.withWarnings =
@@ -157,12 +155,8 @@ public final class NodeMonitors {
             self, groups, changes, peers.steadyClock, peers.clocks, clock, resources.labels());
     this.replicas =
         new ReplicaCheck(
-            self,
-            groups,
-            peers.hosted,
+            peers.facts,
             links::links,
-            peers.grants,
-            clock,
             changes.subscribe("missing replicas").withProgress().dependingOn(facts),
             resources.labels());
     this.health =
@@ -170,11 +164,8 @@ public final class NodeMonitors {
             resources,
             groups,
             facts,
-            peers.grants,
-            peers.hosted,
-            replicas,
-            this::warnings,
-            peers.network);
+            new Symptoms(peers.facts, replicas, resources.storage(), peers.network),
+            this::warnings);
     this.warningLog = new WarningLog(replicas::warnings, clock);
     this.ready = new ReadySignal(health, loop, clock, loops.callbacks());
     this.service =
@@ -194,6 +185,7 @@ public final class NodeMonitors {
 
   private List<Health.Problem> warnings() {
     return Stream.of(
+            replicas.warnings(),
             time.warnings(),
             certificate.warnings(),
             groupWarnings(),
@@ -260,16 +252,9 @@ public final class NodeMonitors {
   }
 
   private static List<Health.Problem> groupWarnings(List<ReadOnlyGroup> listed, GroupCheck check) {
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    for (ReadOnlyGroup group : listed) {
-      String warning = check.warningOf(group);
-      if (warning != null) {
-        found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
-      }
-    }
-    return found.entrySet().stream()
-        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
-        .toList();
+    Warnings found = new Warnings();
+    listed.forEach(group -> found.add(check.warningOf(group), group.id()));
+    return found.list();
   }
 
   /** Called after each heartbeat. Thread: heartbeat loop. */

@@ -5,6 +5,7 @@ import io.github.skywalker.api.BackgroundJob;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.controllers.time.SteadyClock;
 import io.github.skywalker.paxos.group.Group;
@@ -64,6 +65,9 @@ public final class NodePeers {
 
   public final OpenCalls calls = new OpenCalls();
 
+  /** Tells which nodes are up, and what their replicas do. */
+  public final FactReader facts;
+
   /** The groups that the peers have reported in their heartbeats. */
   public final PeerGroups hosted;
 
@@ -97,6 +101,9 @@ public final class NodePeers {
     if (options.witness()) {
       grants.addWitness(resources.nodeId());
     }
+    this.facts =
+        new FactReader(
+            resources.nodeId(), open.readOnly(), hosted, grants, clock, grants::isWitness);
     this.shortages =
         new Shortages(
             node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,7 +155,8 @@ final class ManagedMembers {
               + " \"set-replicas\" and \"drain\"");
     }
     if (changesNumbers
-        && 2 * staying.stream().filter(Layout.Host::isUp).count() <= staying.size()) {
+        && !Majority.isReached(
+            staying.stream().filter(Layout.Host::isUp).count(), staying.size())) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "The running nodes would be no majority after the change. Start the nodes that are down");

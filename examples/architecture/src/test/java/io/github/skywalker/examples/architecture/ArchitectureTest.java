@@ -11,7 +11,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,6 +183,56 @@ class ArchitectureTest {
   @Test
   void onlyTwoClassesReadTheTimeOfDay() {
     rules.timeOfDay().check(classes);
+  }
+
+  @Test
+  void controllersJudgeReplicasOnlyByTheirFacts() {
+    rules.facts().check(classes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "boolean isUp(io.github.skywalker.paxos.protocol.heartbeats.Grants g) { return g.hears(1,"
+            + " 0); }",
+        "boolean works(io.github.skywalker.paxos.controllers.health.HostedReplica r) { return"
+            + " !r.machinesStopped(); }"
+      })
+  void aPrivateFormulaInAControllerIsFound(String member, @TempDir Path directory)
+      throws IOException {
+    Builds.compile(
+        directory, Map.of(ROOT + "paxos.managed.sample", "class Sample { " + member + " }"));
+    JavaClasses sample = new ClassFileImporter().importPath(directory);
+
+    assertTrue(new Rules(sample).facts().evaluate(sample).hasViolation());
+  }
+
+  @Test
+  void onlyTheProtocolComputesMajorities() throws IOException {
+    List<String> found = new ArrayList<>();
+    Path sources = Builds.ROOT.resolve("paxos/src/main/java/io/github/skywalker/paxos");
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.startsWith(sources.resolve("protocol"))) {
+          Rules.majoritiesIn(Files.readString(file))
+              .forEach(text -> found.add(file.getFileName() + ": " + text));
+        }
+      }
+    }
+    assertEquals(List.of(), found, "Use Majority, or GroupFacts.most");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "return 2 * votes > members.size();",
+        "return 2\n * row.stream().filter(up).count()\n <= row.getMembersCount();",
+        "return members.size() < 2 * votes;",
+        "int needed = (row.getMembersCount() - 1) / 2 + 1;",
+        "return up > members / 2;"
+      })
+  void aMajorityThatIsComputedByHandIsFound(String statement) {
+    assertEquals(1, Rules.majoritiesIn(statement).size());
   }
 
   @Test

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -147,6 +148,16 @@ final class Rules {
       | java.time.(Clock|InstantSource).system.*
       | java.util.(Date.<init>|Calendar.getInstance|GregorianCalendar.<init>)
       """;
+
+  private static final String HEALTH = ROOT + "paxos.controllers.health.";
+
+  private static final String SIZE = "(?:size\\(\\)|[cC]ount\\(\\)|[mM]embers\\b|voters\\b)";
+
+  /** A doubled number that is compared with a size, or half of a size that is no index. */
+  private static final Pattern MAJORITY =
+      Pattern.compile(
+          "\\b2 \\* [^;{&|]*? [<>]=? [^;{&|]*?%1$s|%1$s\\s[<>]=? 2 \\* [a-z]|(?<!get\\(\\w{1,20}\\.)%1$s[^;{,.]{0,30}?/ 2\\b"
+              .formatted(SIZE));
 
   private final JavaClasses all;
   private final Map<JavaClass, Set<String>> uses = new HashMap<>();
@@ -282,6 +293,30 @@ final class Rules {
         .should()
         .accessTargetWhere(isNamed(TIME_OF_DAY))
         .orShould(ArchCondition.from(uptime));
+  }
+
+  /**
+   * Controllers learn about the replicas of other nodes only from the facts of a group. Rule I7.
+   */
+  ArchRule facts() {
+    return noClasses()
+        .that()
+        .resideInAnyPackage(
+            ROOT + "paxos.controllers..",
+            ROOT + "paxos.managed..",
+            ROOT + "paxos.operations..",
+            ROOT + "paxos.backup..")
+        .and()
+        .haveNameNotMatching(HEALTH + "(FactReader|PeerGroups|HostedReplica)(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            isNamed(HEARTBEATS + ".Grants.hears | " + HEALTH + "HostedReplica[.].*"));
+  }
+
+  /** Returns the places at which a source text computes a majority by itself. */
+  static List<String> majoritiesIn(String source) {
+    String code = source.replaceAll("(?s)/\\*.*?\\*/|//[^\\n]*", "").replaceAll("\\s+", " ");
+    return MAJORITY.matcher(code).results().map(MatchResult::group).toList();
   }
 
   /** Returns the packages of each cycle. */

@@ -4,15 +4,15 @@ import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.controllers.health.HostedReplica;
+import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.WitnessRetention;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Participation;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.storage.LogStore;
@@ -41,7 +41,7 @@ public final class WitnessLog implements WitnessRetention {
   private final Labels labels;
   private final NodeOptions options;
   private final PeerGroups peers;
-  private final Grants grants;
+  private final FactReader facts;
   private final LogStore store;
   private final Clock clock;
   private final Map<Integer, ReadOnlyGroup> groups;
@@ -49,16 +49,15 @@ public final class WitnessLog implements WitnessRetention {
   private final LackingMembers lacking;
   private volatile boolean isOverfull;
 
-  public WitnessLog(
-      NodeResources resources, PeerGroups peers, Grants grants, Map<Integer, ReadOnlyGroup> groups)
+  public WitnessLog(NodeResources resources, FactReader facts, Map<Integer, ReadOnlyGroup> groups)
       throws IOException {
     this.labels = resources.labels();
     this.groups = groups;
     this.lacking = new LackingMembers(resources);
     this.self = resources.nodeId();
     this.options = resources.options();
-    this.peers = peers;
-    this.grants = grants;
+    this.peers = facts.peers();
+    this.facts = facts;
     this.store = resources.storage().log();
     this.clock = resources.clock();
     this.withLackingMembers =
@@ -97,14 +96,11 @@ public final class WitnessLog implements WitnessRetention {
     }
     long onAll = Long.MAX_VALUE;
     long onOne = 0;
-    for (int node : grants.rolesOf(membership).full()) {
-      HostedReplica hosted = peers.find(node, group);
-      long stored = hosted == null ? 0 : hosted.storedUpTo();
+    for (int node : MemberRoles.of(membership, facts.isWitness()).full()) {
+      ReplicaFacts member = facts.find(node, group);
+      long stored = member.progress().storedUpTo();
       onAll = Math.min(onAll, stored);
-      if (hosted != null
-          && hosted.participation() == Participation.VOTES
-          && isUp(node)
-          && replacesLog(node, hosted)) {
+      if (member.votes() && member.progress().isCurrent() && replacesLog(member)) {
         onOne = Math.max(onOne, stored);
       }
     }
@@ -114,17 +110,11 @@ public final class WitnessLog implements WitnessRetention {
   }
 
   /** A member that is being rebuilt may have its values only in a faulty state. Rule I3. */
-  private boolean replacesLog(int node, HostedReplica member) {
+  private boolean replacesLog(ReplicaFacts member) {
     return new Remainder(
-            List.of(new Copy(self, true, StateCondition.NONE)),
-            List.of(new Copy(node, true, member.condition())),
-            0)
+            List.of(new Copy(self, true, StateCondition.NONE)), List.of(member.copy()), 0)
         .obstacle(Remainder.Step.DELETE)
         .isEmpty();
-  }
-
-  private boolean isUp(int node) {
-    return peers.isConnected(node) && peers.isCurrent(node) && grants.hears(node, clock.nanos());
   }
 
   /** Returns a warning if this witness cannot bring a full member up to date; otherwise null. */
@@ -160,10 +150,10 @@ public final class WitnessLog implements WitnessRetention {
   }
 
   private boolean lacks(int node, ReadOnlyGroup group) {
-    HostedReplica hosted = peers.find(node, group.id());
+    ReplicaFacts member = facts.find(node, group.id());
     // A member that has not reported since the start lacks all values that were deleted since.
-    return hosted == null
+    return !member.isReported()
         ? lacking.contains(node, group.id()) || group.deletedAtOpening() < group.deletedUpTo()
-        : hosted.chosenUpTo() < group.deletedUpTo();
+        : member.chosenUpTo() < group.deletedUpTo();
   }
 }

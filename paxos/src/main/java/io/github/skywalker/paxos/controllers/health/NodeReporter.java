@@ -14,6 +14,7 @@ import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
@@ -152,7 +153,7 @@ public final class NodeReporter {
     return new DiskSpace(0, 0);
   }
 
-  private static ProblemKind kind(HealthCheck.Kind kind) {
+  private static ProblemKind kind(Kind kind) {
     return switch (kind) {
       case STUCK, REBUILDS -> ProblemKind.HALTED;
       case NO_MASTER -> ProblemKind.NO_MASTER;

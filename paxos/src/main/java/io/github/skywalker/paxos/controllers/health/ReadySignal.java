@@ -2,8 +2,6 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
@@ -57,13 +55,14 @@ public final class ReadySignal {
     if (waiting.isEmpty()) {
       return;
     }
-    Finding problem = check.first();
-    if (problem == null) {
-      complete(null);
-    } else if (problem.kind() == Kind.STUCK) {
-      complete(new NodeException(Status.HALTED, "A group has " + problem.reason()));
-    } else {
-      loop.at(clock.nanos() + PERIOD_NANOS, this::look);
+    try {
+      if (check.isReady()) {
+        complete(null);
+      } else {
+        loop.at(clock.nanos() + PERIOD_NANOS, this::look);
+      }
+    } catch (NodeException never) {
+      complete(never);
     }
   }
 

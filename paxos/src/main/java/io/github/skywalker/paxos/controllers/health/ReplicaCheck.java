@@ -2,16 +2,17 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.paxos.controllers.masters.Links;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.protocol.core.Replica;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Contact;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.changes.Subscription;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
@@ -20,7 +21,6 @@ import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,37 +63,24 @@ public final class ReplicaCheck {
   private final int self;
   private final Labels labels;
   private final Map<Integer, ReadOnlyGroup> groups;
-  private final PeerGroups peers;
+  private final FactReader reader;
   private final Supplier<Links> links;
-  private final Grants grants;
+
   private final Clock clock;
   private final WorkList withWarnings;
 
   /** The groups in the log that were not opened since the start. */
   private final Set<Integer> unopened = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates the check of a node.
-   *
-   * @param groups a view of the groups that are open on the node
-   */
   public ReplicaCheck(
-      int self,
-      Map<Integer, ReadOnlyGroup> groups,
-      PeerGroups peers,
-      Supplier<Links> links,
-      Grants grants,
-      Clock clock,
-      Subscription changes,
-      Labels labels) {
+      FactReader reader, Supplier<Links> links, Subscription changes, Labels labels) {
     this.labels = labels;
-    this.self = self;
-    this.groups = groups;
-    this.peers = peers;
+    this.self = reader.self();
+    this.groups = reader.groups();
+    this.reader = reader;
     this.links = links;
-    this.grants = grants;
-    this.clock = clock;
-    this.withWarnings = changes.list(this::hasWarnings);
+    this.clock = reader.clock();
+    this.withWarnings = changes.list(id -> !warningsOf(id).isEmpty());
   }
 
   /** Notes a group that the log contains, and that is not open. */
@@ -107,48 +95,38 @@ public final class ReplicaCheck {
 
   /** See {@link Health#warnings}. */
   public List<Health.Problem> warnings() {
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    unopened.forEach(group -> add(found, NOT_OPEN, group));
-    for (int id : withWarnings.nextRound()) {
-      addWarnings(found, id);
-    }
-    return problems(found);
+    Warnings found = new Warnings();
+    unopened.forEach(group -> found.add(NOT_OPEN, group));
+    withWarnings.nextRound().forEach(id -> warningsOf(id).forEach(why -> found.add(why, id)));
+    return named(found);
   }
 
-  private boolean hasWarnings(int id) {
-    Map<String, SortedSet<Integer>> found = new TreeMap<>();
-    addWarnings(found, id);
-    return !found.isEmpty();
-  }
-
-  private void addWarnings(Map<String, SortedSet<Integer>> found, int id) {
+  private List<String> warningsOf(int id) {
     ReadOnlyGroup group = groups.get(id);
     if (group == null) {
-      return;
+      return List.of();
     }
-    for (int node : peers.nodes()) {
-      add(found, warning(group, node), id);
-    }
-    add(found, lastFullMember(group, clock.nanos()), id);
-    add(found, group.hasOverdueQuery() ? OVERDUE_QUERY : null, id);
-    add(found, group.checkpointWarning(), id);
-    add(found, group.sharesMachine() ? SHARED_MACHINE : null, id);
+    List<@Nullable String> found = new ArrayList<>();
+    reader.nodes().forEach(node -> found.add(warning(group, reader.find(node, id))));
+    found.add(lastFullMember(group));
+    found.add(group.hasOverdueQuery() ? OVERDUE_QUERY : null);
+    found.add(group.checkpointWarning());
+    found.add(group.sharesMachine() ? SHARED_MACHINE : null);
     for (Links.Link link : links.get().cut()) {
       if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
-        add(
-            found,
+        found.add(
             describe(link)
                 + ", although both run. Masters move to the members that reach the most others."
-                + " Check the routes and firewalls between the two",
-            id);
+                + " Check the routes and firewalls between the two");
       }
     }
+    return found.stream().flatMap(Stream::ofNullable).toList();
   }
 
   /** Returns a warning if a group with a witness has only one working full member. */
-  private @Nullable String lastFullMember(ReadOnlyGroup group, long now) {
+  private @Nullable String lastFullMember(ReadOnlyGroup group) {
     List<Integer> working =
-        group.status().roles().hasWitness() ? workingFullMembers(group, now) : List.of();
+        group.status().roles().hasWitness() ? workingMembers(group, reader.of(group)) : List.of();
     return working.size() != 1
         ? null
         : "node "
@@ -157,25 +135,10 @@ public final class ReplicaCheck {
             + " running, and start or add another full member";
   }
 
-  /** Returns the members that vote and are no witnesses, and whose machines run. */
-  public List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
-    return group.status().roles().full().stream().filter(node -> works(group, node, now)).toList();
-  }
-
-  private boolean works(ReadOnlyGroup group, int node, long now) {
-    if (node == self) {
-      return group.life().isActive() && !group.status().hangs();
-    }
-    HostedReplica hosted = peers.find(node, group.id());
-    return peers.isConnected(node)
-        && grants.hears(node, now)
-        && absence(group, node) == null
-        && (hosted == null || (!hosted.machinesStopped() && canLearnHere(group, hosted)));
-  }
-
-  /** A witness cannot help a member that lacks values which it has deleted. */
-  private static boolean canLearnHere(ReadOnlyGroup group, HostedReplica peer) {
-    return !group.isWitness() || peer.chosenUpTo() >= group.deletedUpTo();
+  /** Returns the members that work. A witness cannot help one that lacks values it has deleted. */
+  public static List<Integer> workingMembers(ReadOnlyGroup group, GroupFacts facts) {
+    long needed = group.isWitness() ? group.deletedUpTo() : 0;
+    return facts.nodes(each -> each.works() && each.chosenUpTo() >= needed);
   }
 
   /** Whether one node is a member of a group, and the other one a member or a follower. */
@@ -187,12 +150,11 @@ public final class ReplicaCheck {
   }
 
   /** Describes a link of this node to a member that is still cut; null if there is none. */
-  @Nullable String cutToMember(ReadOnlyGroup group, long now) {
+  @Nullable String cutToMember(GroupFacts facts) {
     for (Links.Link link : links.get().cut()) {
       int other = link.low() == self ? link.high() : link.low();
       if ((link.low() == self || link.high() == self)
-          && group.status().roles().isFull(other)
-          && !grants.hears(other, now)) {
+          && facts.has(each -> each.node() == other && !each.isWitness() && !each.isUp())) {
         return describe(link);
       }
     }
@@ -205,24 +167,21 @@ public final class ReplicaCheck {
         labels.ofNode(link.low()), labels.ofNode(link.high()));
   }
 
-  private @Nullable String warning(ReadOnlyGroup group, int node) {
-    if (isStranger(group, node)) {
+  private @Nullable String warning(ReadOnlyGroup group, ReplicaFacts peer) {
+    int node = peer.node();
+    if (peer.presence() == Presence.STRANGER) {
       return "node "
           + labels.ofNode(node)
           + " has another group with this id: its founding members differ. The two nodes ignore"
           + " each other in it. Give one of the groups a new id";
     }
-    return peers.lacks(node, group.id()) && group.membership().contains(node)
+    return (peer.isAbsent() || peer.presence() == Presence.CANNOT_OPEN)
+            && group.membership().contains(node)
         ? "node "
             + labels.ofNode(node)
             + " is a member, but the group is not open on it. Open it there, or remove the node"
             + " from the membership"
         : null;
-  }
-
-  private boolean isStranger(ReadOnlyGroup group, int node) {
-    HostedReplica hosted = peers.find(node, group.id());
-    return hosted != null && group.view().hasOtherFounders(hosted.founders());
   }
 
   /**
@@ -247,7 +206,7 @@ public final class ReplicaCheck {
    */
   private CompletableFuture<StopCheck> checkStop(
       Map<Integer, Long> known, long deadline, RunLoop loop) {
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    Warnings found = new Warnings();
     long now = clock.nanos();
     boolean isLearning = false;
     for (ReadOnlyGroup group : groups.values()) {
@@ -257,132 +216,75 @@ public final class ReplicaCheck {
       }
 
       long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
-      String obstacle = whyNotStopped(group, needed, now);
-      isLearning |= obstacle != null && whyNotStopped(group, 0, now) == null;
-
-      add(found, obstacle, group.id());
+      GroupFacts facts = reader.of(group);
+      long near = Math.max(view.membership().version(), view.chosenUpTo() - Replica.NEAR_INSTANCES);
+      String obstacle = whyNotStopped(facts, Math.max(near, needed));
+      isLearning |= obstacle != null && whyNotStopped(facts, near) == null;
+      found.add(obstacle, group.id());
     }
     if (!isLearning || now - deadline >= 0) {
-      return CompletableFuture.completedFuture(new StopCheck(problems(found)));
+      return CompletableFuture.completedFuture(new StopCheck(named(found)));
     }
     Executor later = task -> loop.at(clock.nanos() + POLL_NANOS, task);
     return CompletableFuture.completedFuture(known)
         .thenComposeAsync(same -> checkStop(same, deadline, loop), later);
   }
 
-  private boolean hasLearned(ReadOnlyGroup group, int node, long instance) {
-    HostedReplica hosted = peers.find(node, group.id());
-    long reported = hosted == null ? 0 : hosted.chosenUpTo();
-    return Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= instance;
-  }
-
-  private @Nullable String whyNotStopped(ReadOnlyGroup group, long needed, long now) {
-    Membership membership = group.membership();
-    List<String> missing = new ArrayList<>();
-    List<Integer> voters = new ArrayList<>();
-    for (Member member : membership.members()) {
-      String why =
-          member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), needed, now);
-      if (why != null) {
-        missing.add("node " + labels.ofNode(member.nodeId()) + " " + why);
-      } else if (member.nodeId() != self) {
-        voters.add(member.nodeId());
-      }
-    }
-    int all = membership.members().size();
+  private @Nullable String whyNotStopped(GroupFacts facts, long needed) {
     Set<Links.Link> cut = links.get().cut();
-    List<Integer> left =
-        voters.stream()
-            .map(
-                master ->
-                    voters.stream()
-                        .filter(node -> !cut.contains(Links.Link.of(master, node)))
-                        .toList())
-            .max(Comparator.comparingInt(List::size))
-            .orElse(List.of());
+    Remainder remainder =
+        facts.afterStop(self, needed, (one, other) -> cut.contains(Links.Link.of(one, other)));
+    Remainder.Reason reason = remainder.obstacle(Remainder.Step.STOP).orElse(null);
+    if (reason == null) {
+      return null;
+    } else if (reason != Remainder.Reason.NO_MAJORITY) {
+      boolean isLast = reason == Remainder.Reason.LAST_STATE;
+      return "node "
+          + labels.ofNode(self)
+          + (isLast ? " is the last full member that can serve: " : " is needed, because ")
+          + remainder.explain(reason, labels);
+    }
+    List<Integer> voters = facts.nodes(each -> each.node() != self && each.backsStop(needed));
+    List<String> missing = new ArrayList<>();
+    for (int node : facts.nodes(each -> each.node() != self && !each.backsStop(needed))) {
+      missing.add("node " + labels.ofNode(node) + " " + whyNotCounted(facts.on(node)));
+    }
     cut.stream()
         .filter(link -> voters.contains(link.low()) && voters.contains(link.high()))
         .forEach(link -> missing.add(describe(link)));
-    Remainder remainder =
-        new Remainder(
-            List.of(group.copy()),
-            membership.members().stream()
-                .map(Member::nodeId)
-                .filter(node -> node != self)
-                .map(node -> afterStop(group, node, left.contains(node)))
-                .toList(),
-            0);
-    Remainder.Reason reason = remainder.obstacle(Remainder.Step.STOP).orElse(null);
-    if (reason == Remainder.Reason.LAST_STATE) {
-      return String.format(
-          "node %s is the last full member that can serve: %s",
-          labels.ofNode(self), remainder.explain(reason, labels));
-    } else if (reason != Remainder.Reason.NO_MAJORITY) {
-      return reason == null
-          ? null
-          : String.format(
-              "node %s is needed, because %s",
-              labels.ofNode(self), remainder.explain(reason, labels));
-    }
     return String.format(
         "without node %s, only %s of %s members would vote%s",
         labels.ofNode(self),
-        left.size(),
-        all,
+        remainder.remaining().stream().filter(Copy::votes).count(),
+        facts.members().size(),
         missing.isEmpty() ? "" : ": " + String.join("; ", missing));
   }
 
-  private Copy afterStop(ReadOnlyGroup group, int node, boolean votes) {
-    Copy heard = new HeardCopies(peers, grants, clock).find(node, group.id());
-    return new Copy(node, votes, heard.condition());
-  }
-
-  /** Returns why a group cannot rely on the vote of a peer; null if it can. */
-  private @Nullable String whyNotCounted(ReadOnlyGroup group, int node, long needed, long now) {
-    if (!peers.isConnected(node) || !grants.hears(node, now)) {
+  /** Describes a peer on whose vote a group cannot rely. */
+  static String whyNotCounted(ReplicaFacts peer) {
+    if (!peer.isUp()) {
       return "does not answer";
     }
-    if (peers.isClosing(node)) {
-      return "is closing";
-    }
-    String absence = absence(group, node);
-    HostedReplica hosted = peers.find(node, group.id());
-    if (absence != null) {
-      return absence;
-    }
-    if (hosted == null || !peers.isCurrent(node)) {
-      return "has not reported the group yet";
-    }
-    long near =
-        Math.max(group.membership().version(), group.view().chosenUpTo() - Replica.NEAR_INSTANCES);
-    return hosted.chosenUpTo() < near || !hasLearned(group, node, needed)
-        ? "has not caught up"
-        : null;
-  }
-
-  /** Returns why a running peer does not vote in a group; null if it votes, or that is unknown. */
-  @Nullable String absence(ReadOnlyGroup group, int node) {
-    HostedReplica hosted = peers.find(node, group.id());
-    if (hosted == null) {
-      return peers.lacks(node, group.id()) ? "has not opened the group" : null;
-    }
-    if (isStranger(group, node)) {
-      return "has another group with this id";
-    }
-    return switch (hosted.participation()) {
-      case VOTES -> null;
+    return switch (peer.presence()) {
+      case NOT_OPENED, CANNOT_OPEN, REMOVED -> "has not opened the group";
+      case STRANGER -> "has another group with this id";
       case LEARNS -> "does not vote in the group";
       case ENDED -> "has halted the group";
+      case UNREPORTED, VOTES ->
+          peer.contact() == Contact.CLOSING
+              ? "is closing"
+              : peer.progress().isCurrent()
+                  ? "has not caught up"
+                  : "has not reported the group yet";
     };
   }
 
   /** See {@link ClusterControl#otherGroups}. */
   public SortedMap<Integer, SortedSet<Integer>> otherGroups() {
     SortedMap<Integer, SortedSet<Integer>> found = new TreeMap<>();
-    for (int node : peers.nodes()) {
-      for (int id : peers.groupsOf(node)) {
-        ReadOnlyGroup own = groups.get(id);
-        if (own == null || isStranger(own, node)) {
+    for (int node : reader.nodes()) {
+      for (int id : reader.peers().groupsOf(node)) {
+        if (!groups.containsKey(id) || reader.find(node, id).presence() == Presence.STRANGER) {
           found.computeIfAbsent(id, none -> new TreeSet<>()).add(node);
         }
       }
@@ -390,16 +292,7 @@ public final class ReplicaCheck {
     return found;
   }
 
-  private static void add(
-      Map<String, SortedSet<Integer>> found, @Nullable String reason, int group) {
-    if (reason != null) {
-      found.computeIfAbsent(reason, none -> new TreeSet<>()).add(group);
-    }
-  }
-
-  private List<Health.Problem> problems(Map<String, SortedSet<Integer>> found) {
-    return found.entrySet().stream()
-        .map(each -> NodeLabels.named(new Health.Problem(each.getValue(), each.getKey()), labels))
-        .toList();
+  private List<Health.Problem> named(Warnings found) {
+    return found.list().stream().map(each -> NodeLabels.named(each, labels)).toList();
   }
 }

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;

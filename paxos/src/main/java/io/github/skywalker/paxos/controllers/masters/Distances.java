@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.controllers.masters;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ public record Distances(Map<Integer, Map<Integer, Integer>> reported) {
     return others
         .flatMapToInt(other -> micros(member, other).stream())
         .sorted()
-        .skip(members.size() / 2 - 1)
+        .skip(Majority.of(members.size()) - 2)
         .findFirst();
   }
 }

@@ -3,9 +3,10 @@ package io.github.skywalker.paxos.controllers.masters;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.FounderTurns;
-import io.github.skywalker.paxos.group.PeerCopies;
+import io.github.skywalker.paxos.group.PeerFacts;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,13 +39,13 @@ public final class FirstMasters implements FounderTurns {
   private final Clock clock;
   private final Grants grants;
   private final Heartbeats heartbeats;
-  private final PeerCopies peers;
+  private final PeerFacts peers;
 
   private volatile Nodes nodes =
       new Nodes(Set.of(), new Candidates(Map.of(), Distances.NONE), Set.of());
 
   public FirstMasters(
-      int self, Clock clock, Grants grants, Heartbeats heartbeats, PeerCopies peers) {
+      int self, Clock clock, Grants grants, Heartbeats heartbeats, PeerFacts peers) {
     this.self = self;
     this.clock = clock;
     this.grants = grants;
@@ -71,7 +72,7 @@ public final class FirstMasters implements FounderTurns {
   @Override
   public List<Integer> of(int group, Membership founders) {
     List<Integer> others = new ArrayList<>(grants.rolesOf(founders).full());
-    others.removeIf(node -> node != self && !runs(node));
+    others.removeIf(node -> node != self && !peers.isUp(node));
     Nodes known = nodes;
     // A founder that was first heard since then would count as no candidate.
     boolean areKnown = known.heard.containsAll(others);
@@ -87,13 +88,9 @@ public final class FirstMasters implements FounderTurns {
   /** A node whose log takes no writes stops voting in the catalog, too. */
   @Override
   public boolean isWorthAwaiting(int node, int group) {
-    return peers.executes(node, Catalog.GROUP)
-        && peers.find(node, Catalog.GROUP).votes()
+    ReplicaFacts replica = peers.find(node, group);
+    return peers.find(node, Catalog.GROUP).canLead()
         && !nodes.catchingUp.contains(node)
-        && (peers.lacks(node, group) || peers.find(node, group).votes());
-  }
-
-  private boolean runs(int node) {
-    return grants.hears(node, clock.nanos()) && !grants.isDisconnected(node);
+        && (replica.isAbsent() || replica.votes());
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.masters;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.LinkReport;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.Collections;
@@ -152,7 +153,7 @@ public final class LinkWatch {
         });
     long shortestHold = HOLD_LEASES * leaseNanos;
     long longestHold = shortestHold << MAX_DOUBLINGS;
-    if (delays.size() < 2 || 2 * delays.size() <= reports.size()) {
+    if (delays.size() < 2 || !Majority.isReached(delays.size(), reports.size())) {
       holdNanos = now - slowAt > 2 * longestHold ? 0 : holdNanos;
       return false;
     }

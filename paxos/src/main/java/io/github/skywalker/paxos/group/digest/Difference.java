@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.group.digest;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +67,7 @@ record Difference(
     nodes.sort(
         Comparator.<SortedSet<Integer>>comparingLong(set -> -votes(set, members))
             .thenComparing(set -> Collections.min(set)));
-    boolean isDecided = 2 * votes(nodes.get(0), members) > members.size();
+    boolean isDecided = Majority.isReached(votes(nodes.get(0), members), members.size());
     Map<Integer, String> versions = new TreeMap<>();
     SortedSet<Integer> loaded = new TreeSet<>();
     for (NodeDigests each : all) {

@@ -1,23 +1,18 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.paxos.controllers.health.HeardCopies;
-import io.github.skywalker.paxos.controllers.health.HostedReplica;
+import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.managed.placement.Placement;
-import io.github.skywalker.paxos.protocol.heartbeats.Grants;
-import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
-import io.github.skywalker.paxos.protocol.heartbeats.Participation;
-import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
-import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.Subscription;
@@ -25,9 +20,9 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.storage.node.NodeDirectory;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,10 +39,9 @@ public final class ClusterView {
   private final Supplier<CatalogState> catalog;
   private final HostedGroups groups;
   private final PeerGroups peers;
-  private final Grants grants;
+  private final FactReader facts;
   private final IntFunction<Map<String, String>> attributes;
-  private final HeardCopies heard;
-  private final Clock clock;
+
   private final Executor heartbeatLoop;
   private final Labels labels;
   private final NodeDirectory directory;
@@ -56,20 +50,18 @@ public final class ClusterView {
       NodeResources resources,
       Supplier<CatalogState> catalog,
       HostedGroups groups,
-      PeerGroups peers,
-      Grants grants,
+      FactReader facts,
       IntFunction<Map<String, String>> attributes) {
     this.attributes = attributes;
     this.changes = resources.changes();
     this.self = resources.nodeId();
     this.catalog = catalog;
     this.groups = groups;
-    this.peers = peers;
-    this.grants = grants;
-    this.clock = resources.clock();
+    this.peers = facts.peers();
+    this.facts = facts.withWitnesses(this::isWitness);
     this.heartbeatLoop = resources.loops().ofHeartbeats();
     this.labels = resources.labels();
-    this.heard = new HeardCopies(peers, grants, clock);
+
     this.directory = resources.storage().directory();
   }
 
@@ -116,7 +108,7 @@ public final class ClusterView {
 
   /** Whether a node is this one, or is connected and was heard from within the lease. */
   public boolean isUp(int node) {
-    return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));
+    return facts.isUp(node);
   }
 
   /**
@@ -124,7 +116,7 @@ public final class ClusterView {
    * its disk is full, hangs or has failed.
    */
   public boolean works(int node) {
-    return replica(node, Catalog.GROUP).isVoting();
+    return replica(node, Catalog.GROUP).votes();
   }
 
   public boolean isWitness(int node) {
@@ -142,15 +134,14 @@ public final class ClusterView {
 
   /** Whether a move leaves enough full replicas that vote now, and enough states. Rule W7. */
   public boolean allows(CatalogGroup group, CatalogMove move) {
-    return catalog().allows(group, move, node -> replica(node, group.getId()).isVoting())
+    return catalog().allows(group, move, node -> replica(node, group.getId()).votes())
         && obstacle(group, move).isEmpty();
   }
 
   /** Explains why a group needs the replicas that a move takes away; empty if it does not. */
   public Optional<String> obstacle(CatalogGroup group, CatalogMove move) {
-    List<Copy> targets =
-        Members.addedBy(move).stream().map(node -> copy(node, group.getId())).toList();
-    Remainder remainder = Remainder.ofPlan(copies(group), Members.removedBy(move), targets);
+    Remainder remainder =
+        facts(group, move).afterMove(Members.removedBy(move), Members.addedBy(move));
     return remainder.obstacle(stepOf(move)).map(reason -> remainder.explain(reason, labels));
   }
 
@@ -167,22 +158,35 @@ public final class ClusterView {
     return row != null && Placement.Site.drainsItself(row.getDeparture());
   }
 
+  /**
+   * Returns the replicas of a group on its members, on the targets of its move, and on this node.
+   */
+  public GroupFacts facts(CatalogGroup group) {
+    return facts(group, group.getMove());
+  }
+
+  private GroupFacts facts(CatalogGroup group, CatalogMove move) {
+    return facts.of(
+        group.getId(),
+        group.getMembersList(),
+        Members.addedBy(move),
+        node -> tenure(node, node == move.getFrom()));
+  }
+
+  /** A member that is only down may return, and a drained one keeps running. Rule J15. */
+  public Tenure tenure(int node, boolean isReplaced) {
+    CatalogNode row = catalog().node(node);
+    boolean stays = row != null && Placement.Site.stays(row);
+    if (row == null || row.getEphemeral()) {
+      return stays ? Tenure.UNTIL_STOP : Tenure.ENDING;
+    }
+    return stays && !isReplaced ? Tenure.LASTING : Tenure.UNTIL_STOP;
+  }
+
   /** Whether a node is ephemeral and down. */
   public boolean hasVanished(int node) {
     CatalogNode row = catalog().node(node);
     return row != null && row.getEphemeral() && !isUp(node);
-  }
-
-  /** Returns the votes and states of the members of a group. */
-  public List<Copy> copies(CatalogGroup group) {
-    return group.getMembersList().stream().map(node -> copy(node, group.getId())).toList();
-  }
-
-  /** Returns the vote and the state of a group on a node, which need not be a member. */
-  public Copy copy(int node, int group) {
-    Group own = node == self ? local(group) : null;
-    Copy copy = own == null ? heard.find(node, group) : own.copies().own();
-    return isWitness(node) ? new Copy(node, copy.votes(), StateCondition.NONE) : copy;
   }
 
   /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */
@@ -225,39 +229,20 @@ public final class ClusterView {
     return catalog().nodes().filter(node -> isUp(node.getMember().getNode()));
   }
 
-  /** Returns the state of a group on a node, which need not be a member. */
-  public Layout.Replica replica(int node, int group) {
-    Group own = node == self ? local(group) : null;
-    if (own != null) {
-      return new Layout.Replica(
-          node, own.view().participation() == Participation.VOTES, own.view().chosenUpTo());
-    }
-    HostedReplica hosted = peers.find(node, group);
-    return hosted == null
-        ? new Layout.Replica(node, false, 0)
-        : new Layout.Replica(
-            node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
+  /** Returns the replica of a group on a node, which need not be a member. */
+  public ReplicaFacts replica(int node, int group) {
+    return facts.find(node, group);
   }
 
-  /** Whether a node votes in a group, and has machines that have not stopped. */
+  /** Whether a node takes the requests to a group. */
   public boolean executes(int node, int group) {
-    if (node == self) {
-      return serves(group);
-    }
-    HostedReplica hosted = peers.find(node, group);
-    return hosted != null
-        && !isWitness(node)
-        && !hosted.machinesStopped()
-        && replica(node, group).isVoting();
+    return node == self ? serves(group) : replica(node, group).works();
   }
 
   /** Returns how far the target of a group's move has come, as far as it has reported. */
   public MovePosition positionOfTarget(CatalogGroup row) {
     int target = row.getMove().getTo();
-    long chosen = 0;
-    for (int member : row.getMembersList()) {
-      chosen = Math.max(chosen, replica(member, row.getId()).chosenUpTo());
-    }
+    long chosen = facts(row).chosenUpTo();
     long learned = replica(target, row.getId()).chosenUpTo();
     Group own = target == self ? local(row.getId()) : null;
     GroupCheckpointing parts = own == null ? null : own.checkpointing();
@@ -269,41 +254,14 @@ public final class ClusterView {
     return new MovePosition(peers.fetchedBytes(target, row.getId()), isLoading, learned, chosen);
   }
 
-  /** Whether a node has opened a replica of a group, as far as it has reported. */
-  public boolean hasOpened(int node, int group) {
-    return node == self ? local(group) != null : peers.find(node, group) != null;
-  }
-
-  /** Whether a node has reported that its replica of a group has ended. */
-  public boolean hasEnded(int node, int group) {
-    Group own = node == self ? local(group) : null;
-    HostedReplica hosted = peers.find(node, group);
-    return own != null
-        ? own.life().view().hasEnded()
-        : hosted != null && hosted.participation() == Participation.ENDED;
-  }
-
-  /** Whether a running node has reported that its replica has ended, or cannot be opened. */
-  public boolean hasFailed(int node, int group) {
-    return isUp(node) && (hasEnded(node, group) || peers.cannotOpen(node, group));
-  }
-
   /** Whether a majority of the members of a group votes. */
   public boolean hasMajority(CatalogGroup group) {
-    return 2
-            * group.getMembersList().stream()
-                .filter(node -> replica(node, group.getId()).isVoting())
-                .count()
-        > group.getMembersCount();
+    return facts(group).hasMajority();
   }
 
   /** Whether a majority of the members of a replica is up. */
   public boolean reachesMajority(Group group) {
-    int lead = 0;
-    for (Member member : group.view().membership().members()) {
-      lead += isUp(member.nodeId()) ? 1 : -1;
-    }
-    return lead > 0;
+    return facts.reachesMajority(group.view().membership());
   }
 
   /** Returns the node that leads a group; 0 if none is known. */
@@ -316,19 +274,12 @@ public final class ClusterView {
     List<Integer> candidates =
         new ArrayList<>(group.getId() == Catalog.GROUP ? peers.nodes() : group.getMembersList());
     candidates.add(group.getMove().getTo());
-    int leader = 0;
-    long newest = -1;
-    for (int node : candidates) {
-      HostedReplica hosted = peers.find(node, group.getId());
-      if (hosted != null
-          && hosted.hosting() == Hosting.LEADING
-          && hosted.chosenUpTo() > newest
-          && isUp(node)) {
-        leader = node;
-        newest = hosted.chosenUpTo();
-      }
-    }
-    return leader;
+    return candidates.stream()
+        .map(node -> replica(node, group.getId()))
+        .filter(each -> each.node() != self && each.leads() && each.isUp())
+        .max(Comparator.comparingLong(ReplicaFacts::chosenUpTo))
+        .map(ReplicaFacts::node)
+        .orElse(0);
   }
 
   public boolean knowsMasterOfCatalog() {

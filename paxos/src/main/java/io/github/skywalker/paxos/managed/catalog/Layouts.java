@@ -67,7 +67,7 @@ public final class Layouts {
 
   private boolean staysAndVotes(int node, int group) {
     CatalogNode row = view.catalog().node(node);
-    return row != null && Placement.Site.stays(row) && view.replica(node, group).isVoting();
+    return row != null && Placement.Site.stays(row) && view.replica(node, group).votes();
   }
 
   /** Returns the groups of {@link Catalog#overview}. */
@@ -186,7 +186,9 @@ public final class Layouts {
   private static Layout.Group group(
       ClusterView view, CatalogGroup group, List<Placement.Site> active) {
     List<Layout.Replica> replicas =
-        group.getMembersList().stream().map(node -> view.replica(node, group.getId())).toList();
+        view.facts(group).members().stream()
+            .map(each -> new Layout.Replica(each.node(), each.votes(), each.chosenUpTo()))
+            .toList();
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
     CatalogMove move = group.getMove();
     long learned =

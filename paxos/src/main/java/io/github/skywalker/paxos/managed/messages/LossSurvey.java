@@ -6,6 +6,7 @@ import io.github.skywalker.api.LostMessages.Range;
 import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageLosses.Tables;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.util.ExceptionText;
@@ -46,10 +47,7 @@ public record LossSurvey(
         return CompletableFuture.completedFuture(result());
       }
       rows.stream()
-          .filter(
-              row ->
-                  2 * row.getMembersList().stream().filter(view::isUp).count()
-                      <= row.getMembersCount())
+          .filter(row -> !view.facts(row).most(ReplicaFacts::isUp))
           .forEach(row -> unchecked.add(row.getName()));
       return readAll(rows.stream(), partners)
           .thenComposeAsync(

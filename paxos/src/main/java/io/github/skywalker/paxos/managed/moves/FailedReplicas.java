@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -97,7 +98,7 @@ public final class FailedReplicas {
     CatalogGroup row = view.catalog().group(id);
     return row != null
         && Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
-            .anyMatch(node -> up.contains(node) && !view.replica(node, id).isVoting());
+            .anyMatch(node -> up.contains(node) && !view.replica(node, id).votes());
   }
 
   /** Returns the changes that {@link #check} has found, once. */
@@ -122,14 +123,14 @@ public final class FailedReplicas {
 
   /** Without a majority, the fault is one of the group, and no member can be replaced. */
   private boolean fails(CatalogGroup row, int node) {
-    if (view.replica(node, row.getId()).isVoting() || !view.isUp(node) || !view.hasMajority(row)) {
+    ReplicaFacts replica = view.replica(node, row.getId());
+    if (replica.votes() || !replica.isUp() || !view.hasMajority(row)) {
       return false;
     }
     // The target of another move that cannot open the group is left to Rule G8.
     return row.getMembersList().contains(node)
-        || view.hasEnded(node, row.getId())
-        || (row.getFailedList().contains(row.getMove().getFrom())
-            && !view.hasOpened(node, row.getId()));
+        || replica.hasEnded()
+        || (row.getFailedList().contains(row.getMove().getFrom()) && !replica.isReported());
   }
 
   /** A node that has left the group removes its own entry, when it has nothing left to inspect. */
@@ -140,7 +141,7 @@ public final class FailedReplicas {
       boolean isGone = host == null || host.getState() == CatalogNode.State.REMOVED;
       if (isGone
           || ((isMember || row.getId() == Catalog.GROUP)
-              && view.replica(node, row.getId()).isVoting())) {
+              && view.replica(node, row.getId()).votes())) {
         change(row, node, false);
       }
     }

@@ -2,8 +2,10 @@ package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.Comparator;
@@ -49,7 +51,8 @@ final class HeldMoves {
     return watched.entrySet().stream()
         .anyMatch(
             each ->
-                view.copy(each.getKey().node, each.getKey().group).condition() != each.getValue());
+                view.replica(each.getKey().node, each.getKey().group).copy().condition()
+                    != each.getValue());
   }
 
   /**
@@ -61,20 +64,18 @@ final class HeldMoves {
     watched.clear();
     Map<Integer, String> found = new TreeMap<>();
     for (CatalogGroup group : groups) {
-      List<Copy> members = view.copies(group);
-      long lost =
-          members.stream()
-              .map(Copy::node)
-              .filter(node -> leaving.contains(node) && !view.isUp(node))
-              .count();
-      if (2 * lost >= members.size() && group.getId() != Catalog.GROUP) {
+      GroupFacts facts = view.facts(group);
+      List<Copy> members = facts.copies();
+      int lost = facts.nodes(each -> leaving.contains(each.node()) && !each.isUp()).size();
+      if (Majority.isLostWithout(lost, members.size()) && group.getId() != Catalog.GROUP) {
         found.put(group.getId(), lost < members.size() ? NO_MAJORITY : NO_REPLICA);
       } else if (group.hasMove() || members.stream().anyMatch(Copy::isImpaired)) {
         members.forEach(
             copy -> watched.put(new Replica(copy.node(), group.getId()), copy.condition()));
         int target = group.getMove().getTo();
         watched.put(
-            new Replica(target, group.getId()), view.copy(target, group.getId()).condition());
+            new Replica(target, group.getId()),
+            view.replica(target, group.getId()).copy().condition());
         whyHeld(group, members, leaving).ifPresent(why -> found.put(group.getId(), why));
       }
     }

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -19,6 +18,7 @@ import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -127,8 +127,9 @@ public final class Mover {
     CatalogNode from = view.catalog().node(move.getFrom());
     return from != null
         && from.getDeparture() == CatalogNode.Departure.LEAVING
-        && view.copy(move.getFrom(), move.getGroup()).condition() == StateCondition.IN_DISPUTE
-        && view.copy(move.getTo(), move.getGroup()).condition() == StateCondition.FAULTY;
+        && view.replica(move.getFrom(), move.getGroup()).copy().condition()
+            == StateCondition.IN_DISPUTE
+        && view.replica(move.getTo(), move.getGroup()).copy().condition() == StateCondition.FAULTY;
   }
 
   /**
@@ -193,20 +194,20 @@ public final class Mover {
       goal = new Goal(move, chosen, group.applier().appliedUpTo(), now);
       goals.put(move.getGroup(), goal);
     }
-    Layout.Replica target = view.replica(move.getTo(), move.getGroup());
+    ReplicaFacts target = view.replica(move.getTo(), move.getGroup());
     if (move.getSecond() != 0) {
-      Layout.Replica second = view.replica(move.getSecond(), move.getGroup());
+      ReplicaFacts second = view.replica(move.getSecond(), move.getGroup());
       target =
-          !second.isVoting() || (target.isVoting() && second.chosenUpTo() < target.chosenUpTo())
+          !second.votes() || (target.votes() && second.chosenUpTo() < target.chosenUpTo())
               ? second
               : target;
     }
-    if (target.isVoting() && target.chosenUpTo() >= goal.instance) {
+    if (target.votes() && target.chosenUpTo() >= goal.instance) {
       goal.reachedOneOf = target.chosenUpTo() >= chosen ? now : goal.setAt;
       goal.instance = chosen;
       goal.setAt = now;
     }
-    return target.isVoting() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
+    return target.votes() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
   }
 
   private void change(CatalogMove move, Group group, Membership membership) {
@@ -271,18 +272,18 @@ public final class Mover {
     MemberRoles roles = view.rolesOf(membership);
     if (view.drainsItself(view.self())) {
       return roles.fullExcept(view.self()).stream()
-          .noneMatch(node -> view.executes(node, group.id()));
+          .noneMatch(node -> view.replica(node, group.id()).works());
     }
     return roles.hasWitness()
         && roles.fullExcept(view.self()).stream()
-            .noneMatch(node -> view.replica(node, group.id()).isVoting());
+            .noneMatch(node -> view.replica(node, group.id()).votes());
   }
 
   /** Returns 0 if any other member will do. */
   private int successor(CatalogMove move, Membership membership) {
     return view.rolesOf(membership).full().stream()
         .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
-        .filter(node -> view.replica(node, move.getGroup()).isVoting())
+        .filter(node -> view.replica(node, move.getGroup()).votes())
         .findFirst()
         .orElse(0);
   }

@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogNode.Departure;
@@ -157,14 +158,15 @@ public final class Outages {
       return null;
     }
     List<Integer> down = catalog.getMembersList().stream().filter(outages::containsKey).toList();
-    if (2 * down.size() < catalog.getMembersCount()) {
+    if (!Majority.isLostWithout(down.size(), catalog.getMembersCount())) {
       return null;
     }
     String state =
         "the catalog has no majority, because its members "
             + view.labels().ofNodes(down)
             + " are down. No node can join, and no replica is moved";
-    if (2 * down.stream().filter(possiblyLost::contains).count() < catalog.getMembersCount()) {
+    if (!Majority.isLostWithout(
+        down.stream().filter(possiblyLost::contains).count(), catalog.getMembersCount())) {
       return state;
     }
     return state

@@ -313,8 +313,8 @@ public final class Planner {
 
   /** Whether the replica on a node waits at a command, while a member works. */
   private boolean waitsAlone(CatalogGroup group, int node) {
-    return view.copy(node, group.getId()).condition() == StateCondition.WAITING
-        && view.copies(group).stream().anyMatch(Copy::isIntact);
+    return view.replica(node, group.getId()).copy().condition() == StateCondition.WAITING
+        && view.facts(group).copies().stream().anyMatch(Copy::isIntact);
   }
 
   /** Whether a member that must be replaced is down, or closes. */
@@ -337,7 +337,7 @@ public final class Planner {
   private final class HeardVotes implements Placement.Votes {
     @Override
     public boolean votes(int node, int group) {
-      boolean votes = view.replica(node, group).isVoting();
+      boolean votes = view.replica(node, group).votes();
       if (!votes && view.isUp(node)) {
         lackingVotes.add(group);
       }
@@ -346,7 +346,7 @@ public final class Planner {
 
     @Override
     public StateCondition condition(int node, int group) {
-      return view.copy(node, group).condition();
+      return view.replica(node, group).copy().condition();
     }
   }
 

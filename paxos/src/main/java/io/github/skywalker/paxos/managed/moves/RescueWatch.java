@@ -7,14 +7,11 @@ import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.MovePosition;
 import io.github.skywalker.paxos.managed.placement.Danger;
-import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
-import io.github.skywalker.proto.CatalogNode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -99,8 +96,6 @@ public final class RescueWatch {
   /** Looks at all groups. */
   public void update(long now) {
     CatalogState state = view.catalog();
-    Map<Integer, Placement.Site> sites = new HashMap<>();
-    state.nodes().map(this::siteOf).forEach(site -> sites.put(site.id(), site));
     Map<Integer, Rescue> present = new HashMap<>();
     Set<Integer> toHold = new HashSet<>();
     dependents = 0;
@@ -110,7 +105,8 @@ public final class RescueWatch {
       if (hasChanged) {
         advancedAt = now;
       }
-      if (dangerOf(group, sites) != Danger.NONE) {
+      if (group.getMembersList().stream().anyMatch(this::drainsItself)
+          && Danger.of(view.facts(group).copies(), this::drainsItself) != Danger.NONE) {
         Rescue rescue =
             before == null || hasChanged ? new Rescue(group.getVersion(), new HashMap<>()) : before;
         present.put(group.getId(), rescue);
@@ -142,18 +138,8 @@ public final class RescueWatch {
   }
 
   /** The catalog may not know yet that this node closes. */
-  private Placement.Site siteOf(CatalogNode node) {
-    int id = node.getMember().getNode();
-    CatalogNode row =
-        id == view.self()
-            ? node.toBuilder().setDeparture(CatalogNode.Departure.LEAVING).build()
-            : node;
-    return Placement.Site.of(row, view.isUp(id), !Placement.Site.stays(row));
-  }
-
-  private static Danger dangerOf(CatalogGroup group, Map<Integer, Placement.Site> sites) {
-    return Danger.of(
-        group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
+  private boolean drainsItself(int node) {
+    return node == view.self() || view.drainsItself(node);
   }
 
   /** Returns the number of groups of this node that would lose their state or their majority. */

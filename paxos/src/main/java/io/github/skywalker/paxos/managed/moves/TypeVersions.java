@@ -6,13 +6,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.machine.MachineVersions;
-import io.github.skywalker.paxos.controllers.health.HostedReplica;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NodeMachines;
 import io.github.skywalker.paxos.protocol.heartbeats.VersionReport;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.changes.Tally;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.CatalogGroup;
@@ -128,7 +128,7 @@ public final class TypeVersions {
     CatalogGroup row = view.catalog().group(id);
     return row == null || !CatalogState.holds(row, view.self())
         ? null
-        : new Reached(row.getType(), reportOf(view.self(), id).reached());
+        : new Reached(row.getType(), view.replica(view.self(), id).versions().reached());
   }
 
   private boolean isTooNew(int id) {
@@ -145,9 +145,9 @@ public final class TypeVersions {
     for (CatalogGroup row : view.catalog().groups()) {
       MachineVersions needed = neededBy(row);
       for (int node : Iterables.concat(row.getMembersList(), List.of(row.getMove().getTo()))) {
-        HostedReplica hosted = peers.find(node, row.getId());
-        if (hosted != null) {
-          MachineVersions supported = hosted.versions().supported();
+        ReplicaFacts replica = view.replica(node, row.getId());
+        if (node != view.self() && replica.isReported()) {
+          MachineVersions supported = replica.versions().supported();
           Map<Integer, Integer> known =
               others.computeIfAbsent(place(node, row), place -> new HashMap<>());
           // A report omits version 0, so only the group tells which of its machines may have it.
@@ -170,19 +170,10 @@ public final class TypeVersions {
   private MachineVersions neededBy(CatalogGroup row) {
     MachineVersions needed = MachineVersions.NONE;
     for (int node : row.getMembersList()) {
-      VersionReport report = reportOf(node, row.getId());
+      VersionReport report = view.replica(node, row.getId()).versions();
       needed = needed.max(report.reached().min(report.supported()));
     }
     return needed;
-  }
-
-  private VersionReport reportOf(int node, int id) {
-    if (node == view.self()) {
-      Group group = view.local(id);
-      return group == null ? VersionReport.NONE : group.versions().report();
-    }
-    HostedReplica hosted = peers.find(node, id);
-    return hosted == null ? VersionReport.NONE : hosted.versions();
   }
 
   /** Whether a node is known to be too old for a group. Thread: any, for this node. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed.placement;
 
 import com.google.common.collect.HashMultiset;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ final class CatalogSize {
    * Whether a number of some nodes can be chosen so that each zone holds less than half of them.
    */
   static boolean allowsLossOfAnyZone(List<Placement.Site> sites, int size) {
-    int minority = (size - 1) / 2;
+    int minority = size - Majority.of(size);
     int full = places(sites.stream().filter(site -> !site.isWitness()), minority);
     return Math.min(places(sites.stream(), minority), full + WitnessBounds.most(size)) >= size;
   }

@@ -1,10 +1,13 @@
 package io.github.skywalker.paxos.managed.placement;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
+import io.github.skywalker.paxos.protocol.life.Copy;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** The loss of a group if its closing ephemeral members ended now, the worst first. Rule G25. */
 public enum Danger {
-  /** No full replica would remain on a running node. */
+  /** No running replica would remain whose state may be right. */
   STATE,
 
   /** A state would remain, but no majority. */
@@ -12,24 +15,16 @@ public enum Danger {
 
   NONE;
 
-  /** Returns the danger of a group with these members. */
-  public static Danger of(List<Placement.Site> members) {
-    boolean hasClosing = false;
-    boolean keepsState = false;
-    int remaining = 0;
-    for (Placement.Site member : members) {
-      hasClosing |= member.drainsItself();
-      if (member.isUp() && !member.drainsItself()) {
-        keepsState |= !member.isWitness();
-        remaining++;
-      }
-    }
-    if (!hasClosing) {
+  /** Returns the danger of a group with these members, of which some may drain themselves. */
+  public static Danger of(List<Copy> members, IntPredicate drainsItself) {
+    List<Copy> staying = members.stream().filter(each -> !drainsItself.test(each.node())).toList();
+    if (staying.size() == members.size()) {
       return NONE;
-    } else if (!keepsState) {
+    } else if (staying.stream().noneMatch(Copy::mayBeRight)) {
       return STATE;
     }
-    return 2 * remaining > members.size() ? NONE : MAJORITY;
+    long votes = staying.stream().filter(Copy::votes).count();
+    return Majority.isReached(votes, members.size()) ? NONE : MAJORITY;
   }
 
   boolean isWorseThan(Danger other) {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed.placement;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
@@ -226,7 +227,8 @@ public final class Placement implements Balance.Moves {
       return false;
     }
     List<Site> staying = members.stream().filter(site -> site.isUp && !site.isLeaving).toList();
-    return 2 * staying.size() <= members.size() && !staying.stream().allMatch(Site::isWitness);
+    return !Majority.isReached(staying.size(), members.size())
+        && !staying.stream().allMatch(Site::isWitness);
   }
 
   /**
@@ -363,7 +365,9 @@ public final class Placement implements Balance.Moves {
     Spot worst =
         Collections.max(
             spread.members,
-            Comparator.comparing(spread::leaves).thenComparing(dispensable(spread)));
+            Comparator.comparing(spread::leaves)
+                .thenComparing(spread::leavesInDispute)
+                .thenComparing(dispensable(spread)));
     if (!spread.leaves(worst) && spread.members.size() == wanted) {
       return spreadOverZones(spread, worst)
           || enterPreferredZone(spread, worst)

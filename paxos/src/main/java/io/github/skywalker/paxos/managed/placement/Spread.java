@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed.placement;
 
-import com.google.common.collect.Lists;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
@@ -9,6 +8,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** A group and the nodes of its members, during one plan of {@link Placement}. */
@@ -38,13 +38,13 @@ final class Spread {
         members.stream()
             .filter(member -> !member.site.isUp() || !votes.votes(member.site.id(), group.getId()))
             .toList();
-    List<Placement.Site> sites = Lists.transform(members, member -> member.site);
-    this.danger =
-        group.getId() == Catalog.GROUP && sites.stream().anyMatch(Placement.Site::drainsItself)
-            ? Danger.STATE
-            : Danger.of(sites);
     this.votes = votes;
     this.copies = members.stream().map(this::copyOn).toList();
+    IntPredicate drains =
+        node ->
+            members.stream().anyMatch(each -> each.site.id() == node && each.site.drainsItself());
+    boolean isClosing = members.stream().anyMatch(each -> each.site.drainsItself());
+    this.danger = !isClosing ? Danger.NONE : isCatalog() ? Danger.STATE : Danger.of(copies, drains);
     this.isWhole = silent.isEmpty() && copies.stream().noneMatch(Copy::isImpaired);
   }
 
@@ -68,6 +68,12 @@ final class Spread {
         || (group.getFailedList().contains(member.site.id())
             && silent.contains(member)
             && !FailedMembers.isGivenUp(group));
+  }
+
+  /** Whether a member closes during a dispute, in which a silent one keeps its place. Rule I4. */
+  boolean leavesInDispute(Spot member) {
+    return member.site.drainsItself()
+        && copies.stream().anyMatch(copy -> copy.condition().isInDispute());
   }
 
   /** Returns the group with other members. */

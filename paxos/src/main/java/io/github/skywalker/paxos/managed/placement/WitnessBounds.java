@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed.placement;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ public final class WitnessBounds {
 
   /** Returns the most witnesses among a number of members. */
   public static int most(int members) {
-    return Math.max(0, Math.min(members / 2, members - LEAST_FULL));
+    return Math.max(0, Math.min(Majority.of(members) - 1, members - LEAST_FULL));
   }
 
   /** Returns the most members that a group can have on some nodes. */

@@ -287,7 +287,8 @@ public final class LocalReplicas {
   /** Whether this node has a replica of a group that has ended, or that it could not open. */
   private boolean hasEnded(int id) {
     return id != Catalog.GROUP
-        && (view.hasEnded(view.self(), id) || (unopenable.contains(id) && groups.contains(id)));
+        && (view.replica(view.self(), id).hasEnded()
+            || (unopenable.contains(id) && groups.contains(id)));
   }
 
   /** Whether the members have chosen a value after the change that has removed this node. */
@@ -295,7 +296,7 @@ public final class LocalReplicas {
     return !wants(row)
         && row.getMembersList().stream()
             .map(node -> view.replica(node, row.getId()))
-            .anyMatch(replica -> replica.isVoting() && replica.chosenUpTo() > row.getVersion());
+            .anyMatch(replica -> replica.votes() && replica.chosenUpTo() > row.getVersion());
   }
 
   /** An ended replica does not learn its membership, so only the newest catalog can tell it. */

@@ -2,11 +2,16 @@ package io.github.skywalker.paxos.managed.replicas;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Unopened;
-import io.github.skywalker.paxos.controllers.health.PeerReplicas;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
+import io.github.skywalker.paxos.protocol.life.Readiness;
+import io.github.skywalker.paxos.protocol.life.Readiness.Fault;
+import io.github.skywalker.paxos.protocol.life.Readiness.Grace;
+import io.github.skywalker.paxos.protocol.life.Readiness.Verdict;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenFailures {
   private final ClusterView view;
-  private final PeerReplicas peers;
 
   /** The reason of each group whose last opening has failed. */
   private final Map<Integer, String> reasons = new ConcurrentSkipListMap<>();
@@ -45,9 +49,8 @@ public final class OpenFailures {
   /** If not, the release is the probable cause, also if it fails on all nodes. */
   private volatile boolean hasOpenedAny;
 
-  public OpenFailures(ClusterView view, PeerReplicas peers) {
+  public OpenFailures(ClusterView view) {
     this.view = view;
-    this.peers = peers;
   }
 
   /** Notes whether a type has created valid options for a group. */
@@ -123,12 +126,7 @@ public final class OpenFailures {
 
   private boolean worksOnMembers(int id) {
     CatalogGroup row = view.catalog().group(id);
-    return row != null && count(row).working() > 0;
-  }
-
-  /** A witness opens a group without its type, and so tells nothing about the type. */
-  private PeerReplicas.Count count(CatalogGroup row) {
-    return peers.count(row.getId(), view.rolesOf(row).withoutWitnesses());
+    return row != null && view.facts(row).has(ReplicaFacts::executes);
   }
 
   /** Whether this node is a member of a group of a type, and runs the machines of that group. */
@@ -152,14 +150,16 @@ public final class OpenFailures {
     if (row == null || view.local(id) != null) {
       return null;
     }
-    PeerReplicas.Count others = count(row);
+    GroupFacts facts = view.facts(row);
     if (!row.getMembersList().contains(view.self())) {
-      return failsRepeatedly(row.getType()) && others.working() > 0
+      return failsRepeatedly(row.getType()) && facts.has(ReplicaFacts::executes)
           ? new Unopened(id, reason, false, true)
           : null;
     }
     if (row.getMembersCount() > 1) {
-      return new Unopened(id, reason, others.shareFault(), !others.shareFault() || !hasOpenedAny);
+      Verdict verdict = Readiness.judge(facts, view.self(), Set.of(Fault.HALTED), Grace.NONE);
+      return new Unopened(
+          id, reason, facts.isBroken(view.self()), !verdict.isFit() || !hasOpenedAny);
     }
     // No other node has tried this group, so the other groups of its type decide.
     boolean isOwnFault =
@@ -180,10 +180,10 @@ public final class OpenFailures {
   private boolean mayWorkElsewhere(String type) {
     return view.catalog().groups().stream()
         .filter(row -> row.getId() != Catalog.GROUP && row.getType().equals(type))
+        .map(view::facts)
         .anyMatch(
-            row -> {
-              int others = view.rolesOf(row).fullExcept(view.self()).size();
-              return count(row).stopped() < others;
-            });
+            facts ->
+                facts.has(
+                    each -> each.node() != view.self() && !each.isWitness() && !each.hasStopped()));
   }
 }

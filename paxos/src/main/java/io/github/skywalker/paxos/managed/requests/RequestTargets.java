@@ -142,11 +142,7 @@ final class RequestTargets {
 
   /** Whether so many replicas have ended that the others can choose nothing. */
   private boolean hasHaltedOnMajority(CatalogGroup row) {
-    long ended =
-        row.getMembersList().stream()
-            .filter(each -> view.isUp(each) && view.hasEnded(each, row.getId()))
-            .count();
-    return 2 * ended > row.getMembersCount();
+    return view.facts(row).most(each -> each.isUp() && each.hasEnded());
   }
 
   GroupReply refusal(GroupRequest request, Status status, String why) {

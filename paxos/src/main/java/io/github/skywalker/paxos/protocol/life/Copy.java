@@ -21,11 +21,9 @@ public record Copy(int node, boolean votes, StateCondition condition, long upTo,
       return StateCondition.UNKNOWN;
     } else if (life.isRebuilding()) {
       return StateCondition.FAULTY;
-    } else if (life.isInDispute() && life.isWaiting()) {
-      return StateCondition.WAITING_IN_DISPUTE;
     } else if (life.isInDispute() || life.dispute().waiters().hasSilentOne()) {
       // The silent replica that waits may have the only right state. Rule K7.
-      return StateCondition.IN_DISPUTE;
+      return life.isWaiting() ? StateCondition.WAITING_IN_DISPUTE : StateCondition.IN_DISPUTE;
     }
     return life.isWaiting() ? StateCondition.WAITING : StateCondition.INTACT;
   }

@@ -223,6 +223,11 @@ public record DisputeState(
 
   /** Describes the dispute, in the same words for all groups; null if there is none. */
   public @Nullable String describe(Labels labels) {
+    return isOpen() ? describeDifference(labels) + ". " + Remedy.NAME_STATE.advice : null;
+  }
+
+  /** Like {@link #describe}, without the advice, which depends on the other replicas. */
+  public @Nullable String describeDifference(Labels labels) {
     if (evidence == null) {
       return null;
     }
@@ -231,7 +236,6 @@ public record DisputeState(
         + (minority.isEmpty()
             ? ""
             : ", and those on the nodes " + labels.ofNodes(minority) + " serve nothing")
-        + ". All states are kept. See \"skywalker dispute GROUP\", and name the right one with"
-        + " \"skywalker resolve-dispute GROUP NODE\"";
+        + ". All states are kept";
   }
 }

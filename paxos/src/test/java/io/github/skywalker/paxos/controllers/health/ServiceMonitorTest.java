@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.github.skywalker.paxos.controllers.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.controllers.health.HealthCheck.Kind;
+import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.util.LogLines;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,76 @@
+package io.github.skywalker.paxos.protocol.life;
+
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
+
+/**
+ * The next step of an operator that leads a group back to service, or out of a dispute. Rule I9.
+ */
+public enum Remedy {
+  /** The group serves, or will do so by itself. */
+  NONE(""),
+  REPAIR_MEMBERS(
+      "Start the members that are down, and correct the faults that the others report. If they are"
+          + " lost for good, recover the group"),
+  NAME_STATE(
+      "See \"skywalker dispute GROUP\", and name the right one with \"skywalker resolve-dispute"
+          + " GROUP NODE\""),
+  CORRECT_MACHINE(
+      "Deploy a corrected machine, because the members wait at a command or hang. \"skywalker"
+          + " failed-command GROUP\" shows a command that throws"),
+  RECOVER_GROUP("The missing members are not expected to return. Run \"skywalker recover-group\""),
+  RECOVER_CLUSTER(
+      "The catalog lacks its majority too. Check the links of this node. If the other nodes are"
+          + " lost, recover the catalog, or restore a backup"),
+  RESTORE(
+      "No member has a usable state. If the state that a decision has named is lost, name another"
+          + " one with \"skywalker resolve-dispute\". Otherwise restore a backup, or delete the"
+          + " group");
+
+  public final String advice;
+
+  Remedy(String advice) {
+    this.advice = advice;
+  }
+
+  /**
+   * Returns a step that would be accepted now.
+   *
+   * @param hasCatalog false if a managed node reaches no majority of the catalog
+   */
+  public static Remedy of(GroupFacts group, boolean hasCatalog) {
+    if (group.members().isEmpty()) {
+      return NONE;
+    } else if (group.hasMajority()) {
+      if (group.has(ReplicaFacts::canBeNamed)) {
+        return NAME_STATE;
+      } else if (group.has(each -> each.works() && each.hasState())) {
+        return NONE;
+      } else if (group.has(each -> each.hasState() && each.hasStopped())) {
+        return CORRECT_MACHINE;
+      } else if (group.has(each -> !each.isWitness() && isComing(each))) {
+        return NONE;
+      }
+    } else if (group.most(each -> each.votes() || isComing(each))) {
+      return NONE;
+    } else if (group.most(Remedy::mayReturn)) {
+      return REPAIR_MEMBERS;
+    } else if (!hasCatalog) {
+      return RECOVER_CLUSTER;
+    } else if (group.has(each -> each.votes() && each.hasState())) {
+      return RECOVER_GROUP;
+    }
+    return group.has(each -> !each.isWitness() && !each.votes() && mayReturn(each))
+        ? REPAIR_MEMBERS
+        : RESTORE;
+  }
+
+  private static boolean isComing(ReplicaFacts member) {
+    return member.isUp() && (member.presence() == Presence.UNREPORTED || member.isAbsent());
+  }
+
+  /** A restart cures a failed replica only if its disk lasts. */
+  private static boolean mayReturn(ReplicaFacts member) {
+    return member.isOpen() || isComing(member) || member.tenure() == Tenure.LASTING;
+  }
+}

@@ -1,0 +1,34 @@
+package io.github.skywalker.paxos.protocol.life;
+
+/** Whether a new node waits for a group. Rules J9, J13, J16. */
+public enum Takeover {
+  NONE,
+  AWAITED,
+  /** The group can get no member without a recovery, so it holds the node only for a moment. */
+  LOST;
+
+  /** Judges a group that the new node waits for, unless it is lost. */
+  public static Takeover awaiting(GroupFacts group) {
+    // A group with a majority can be repaired whatever its states are, unless a further node stops.
+    return group.most(each -> each.votes() || !(each.isGone() || each.hasFailed()))
+        ? AWAITED
+        : LOST;
+  }
+
+  /** Judges a group that has enough members, for a new node that is none of them. */
+  public static Takeover of(
+      GroupFacts group, boolean isWitness, boolean isEphemeral, boolean isPaused) {
+    // A state that runs would end with its node. One that waits has only files, which move (H15).
+    boolean needsDecision = group.has(ReplicaFacts::canBeNamed);
+    // A silent member keeps its place in a dispute (I4). If no state can be named, the dispute ends
+    // only after the rollout of a corrected release, which therefore must not wait for that place.
+    boolean needsRelease =
+        !needsDecision && group.has(each -> each.copy().condition().isInDispute());
+    boolean hasPlace =
+        group.has(
+            each ->
+                each.isGone()
+                    && (each.isWitness() || (!isWitness && (each.isUp() || !needsRelease))));
+    return hasPlace || (isEphemeral && (isPaused || needsDecision)) ? awaiting(group) : NONE;
+  }
+}
