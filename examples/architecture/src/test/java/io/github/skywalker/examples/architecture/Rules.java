@@ -393,6 +393,7 @@ final class Rules {
       case "paxos" ->
           (isWithin(type, CORE)
                   || isWithin(type, HEARTBEATS)
+                  || type.equals(PROTOCOL + ".Times")
                   || packageOf(type).equals(from.getPackageName()))
               && !(type.equals(READS) && accesses(from, READS));
       case "api" ->
