@@ -11,7 +11,7 @@ package io.github.skywalker.network.requests;
  */
 final class SessionWindow {
   /** The window of a new session. */
-  private static final int INITIAL = 4_096;
+  static final int INITIAL = 4_096;
 
   /** The largest window. It allows 160,000 proposals a second with a round trip of 100 ms. */
   static final int MAX = 16_384;

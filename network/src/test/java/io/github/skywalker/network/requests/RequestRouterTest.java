@@ -314,6 +314,18 @@ final class RequestRouterTest {
     }
   }
 
+  /** The sessions of a node share the memory for the outputs that a failover needs. */
+  @Test
+  void aWindowGrowsBeyondItsFirstSizeOnlyUpTo1MiBOfOutputs() {
+    propose(GROUP, result -> {});
+    answerAll(new byte[0]);
+    proposeMany(50_000);
+
+    List<Integer> windows = Stream.generate(() -> answer(new byte[128])).limit(4).toList();
+
+    assertEquals(List.of(4_096, 8_192, 8_192, 8_192), windows);
+  }
+
   private static Reply withOutputsOf1KiB(GroupRequest run) {
     GroupReply reply =
         Replies.to(run, GroupReply.Kind.DONE).setFurther(Runs.count(run) - 1).build();
