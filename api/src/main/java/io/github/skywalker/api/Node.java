@@ -135,7 +135,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * group, and on the nodes that host it for a static one.
    *
    * @param group the id of the group
-   * @param question the bytes for {@link QueryMachine#query}; the array is not copied
+   * @param question the bytes for {@link QueryMachine#query}; the array is copied
    * @param consistency how recent the state must be. With {@link ReadConsistency#LOCAL}, a node
    *     that is not a member asks one that is.
    * @return the answer. The future fails with {@link NodeException}: with {@link Status#CONFLICT}

@@ -25,6 +25,9 @@ final class Queries<T> {
   /** The most bytes of the questions in progress. */
   private static final int MAX_BYTES = 4 << 20;
 
+  /** The pause between two searches for waiting queries whose time is over. */
+  private static final long SWEEP_NANOS = 100_000_000;
+
   private final Attempts.Shared<T> shared;
   private final Map<Long, QueryRun<T>> byId;
   private final Consumer<List<Query>> report;
@@ -44,6 +47,7 @@ final class Queries<T> {
 
   private int inProgress;
   private long questionBytes;
+  private long sweptAt;
 
   private final ExpectedAnswers answers = new ExpectedAnswers();
 
@@ -53,7 +57,12 @@ final class Queries<T> {
    * @param byId the runs of all queues of the router, by the ids of their first queries
    * @param report takes queries that have their outcomes
    */
-  Queries(Attempts.Shared<T> shared, Map<Long, QueryRun<T>> byId, Consumer<List<Query>> report) {
+  Queries(
+      Attempts.Shared<T> shared,
+      Map<Long, QueryRun<T>> byId,
+      Consumer<List<Query>> report,
+      long now) {
+    this.sweptAt = now;
     this.shared = shared;
     this.byId = byId;
     this.report = report;
@@ -125,6 +134,19 @@ final class Queries<T> {
   void tick(long now) {
     divideIf(run -> run.isLate(now));
     List.copyOf(begun).forEach(run -> run.tick(now));
+    if (now - sweptAt >= SWEEP_NANOS) { // A short timeout may wait behind a long one.
+      sweptAt = now;
+      moveToFront(interrupted, run -> run.isOver(now));
+      moveToFront(waiting, query -> query.isOver(now));
+    }
+  }
+
+  private static <E> void moveToFront(ArrayDeque<E> queue, Predicate<E> condition) {
+    List<E> found = queue.stream().filter(condition).toList();
+    queue.removeIf(condition);
+    for (int i = found.size() - 1; i >= 0; i--) {
+      queue.addFirst(found.get(i));
+    }
   }
 
   /** Takes a reply that concerns a run of several queries. Returns false if it is divided. */

@@ -64,7 +64,7 @@ final class QueryRouter<T> {
         queue =
             queues.computeIfAbsent(
                 new Key(query.group, query.consistency),
-                absent -> new Queries<>(shared, runs, report));
+                absent -> new Queries<>(shared, runs, report, now));
         changed.add(queue);
         last = query;
       }

@@ -173,7 +173,8 @@ public final class RequestRouter<T> implements RequestSender {
       Runnable ifNoGroup) {
     GroupRequest.Kind kind =
         machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE;
-    return ask(group, kind, machine.orElse(0), question, consistency, timeout, ifNoGroup);
+    byte[] own = question.clone(); // The caller may use its array again.
+    return ask(group, kind, machine.orElse(0), own, consistency, timeout, ifNoGroup);
   }
 
   @Override

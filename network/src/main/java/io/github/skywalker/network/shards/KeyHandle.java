@@ -185,11 +185,11 @@ final class KeyHandle implements GroupHandle {
       // Held requests end in their order, so the timeout of a lookup must end this query.
       var unused = shards.askForGroups().whenComplete((groups, failure) -> fail(answer, failure));
     }
+    byte[] own = question.clone(); // The caller may use its array again.
     hold(
-        question.length,
+        own.length,
         shards.timeout(),
-        (group, timeout) ->
-            pass(requests.query(group, machine, question, consistency, timeout), answer),
+        (group, timeout) -> pass(requests.query(group, machine, own, consistency, timeout), answer),
         (status, why) ->
             answer.completeExceptionally(
                 new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));

@@ -69,13 +69,13 @@ record RoutedShards(ShardSender sender, String name, Duration timeout, boolean i
 
   @Override
   public CompletableFuture<List<byte[]>> queryAll(byte[] question, ReadConsistency consistency) {
-    requireNonNull(question, "question");
+    byte[] own = requireNonNull(question, "question").clone(); // The caller may use it again.
     requireNonNull(consistency, "consistency");
     return all()
         .thenCompose(
             shards -> {
               List<CompletableFuture<byte[]>> answers =
-                  shards.stream().map(shard -> shard.query(question, consistency)).toList();
+                  shards.stream().map(shard -> shard.query(own, consistency)).toList();
               return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                   .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
             });

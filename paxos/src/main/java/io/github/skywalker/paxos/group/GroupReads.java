@@ -74,6 +74,9 @@ public final class GroupReads {
 
     final AtomicBoolean ended = new AtomicBoolean();
 
+    /** The number of reads at the start of the batch that have freed their places. */
+    private int freed;
+
     Batch(ReadConsistency consistency, List<PendingRead> first) {
       this.consistency = consistency;
       this.hasFunctions = first.get(0).function != null;
@@ -109,7 +112,7 @@ public final class GroupReads {
         runsSince = NOT_RUNNING;
       }
       if (!jobs.isEmpty() && ended.compareAndSet(false, true)) {
-        answer(reads.stream().filter(read -> !read.isCaptured).toList(), true);
+        answer(take(true).stream().filter(read -> !read.isCaptured).toList(), true);
         jobs.forEach(captured()::add);
         context.loop().execute(GroupReads.this::sweepLater);
       } else if (!end()) {
@@ -123,9 +126,18 @@ public final class GroupReads {
     boolean end() {
       boolean isFirst = ended.compareAndSet(false, true);
       if (isFirst) {
-        answer(reads, true);
+        answer(take(true), true);
       }
       return isFirst;
+    }
+
+    /** Returns the next reads to free their places: all, or those that have run so far. */
+    synchronized List<PendingRead> take(boolean all) {
+      int from = freed;
+      while (freed < reads.size() && (all || reads.get(freed).hasRun)) {
+        freed++;
+      }
+      return reads.subList(from, freed);
     }
   }
 
@@ -315,7 +327,7 @@ public final class GroupReads {
   public CompletableFuture<byte[]> query(
       OptionalInt machineId, byte[] question, ReadConsistency consistency) {
     try {
-      return ask(consistency, question(machineId, question));
+      return ask(consistency, question(machineId, question.clone()));
     } catch (NodeException absent) {
       return CompletableFuture.failedFuture(absent);
     }
@@ -393,7 +405,7 @@ public final class GroupReads {
     }
   }
 
-  /** Answers the reads whose deadline is over. Thread: group loop. */
+  /** Answers the reads that have a result, or whose deadline is over. Thread: group loop. */
   private void sweep() {
     sweeping = false;
     if (blockedNanos() > SWEEP_NANOS) {
@@ -402,6 +414,7 @@ public final class GroupReads {
     waiting.removeIf(batch -> batch.ended.get());
     List<WaitingReads> givenUp = new ArrayList<>();
     for (Batch batch : waiting) {
+      answer(batch.take(false), true); // These need not wait for a slow function after them.
       List<PendingRead> late = timeOut(batch);
       if (!batch.awaitsMachines && batch.reads.stream().allMatch(read -> read.failure != null)) {
         givenUp.add(batch);

@@ -290,6 +290,24 @@ class GroupReadsTest {
   }
 
   @Test
+  void aResultDoesNotWaitForASlowFunctionOfItsBatch() {
+    var quick = read(() -> 1L);
+    List<Object> meanwhile = new ArrayList<>();
+    var slow =
+        read(
+            () -> {
+              pass(Duration.ofNanos(GroupReads.SWEEP_NANOS));
+              meanwhile.addAll(List.of(quick.getNow(0L), reads.pending()));
+              return 2L;
+            });
+    var last = read(() -> 3L);
+    answer(asked());
+    assertEquals(List.of(1L, 2), meanwhile);
+    assertEquals(List.of(2L, 3L), List.of(slow.getNow(0L), last.getNow(0L)));
+    assertEquals(0, reads.pending());
+  }
+
+  @Test
   void aFunctionThatThrowsFailsOnlyItsOwnRead() {
     var fault = new IllegalStateException();
     var failing =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the answers to a run of queries. Consecutive small answers that are found together share a
- * reply. No answer waits for another query, and any other outcome has its own reply. Rule E21.
+ * reply. Any other outcome has its own reply. Rule E21.
  *
  * <p>Thread: the group loop for answers, and any for failures and probes.
  */
