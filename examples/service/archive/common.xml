@@ -49,6 +49,8 @@
         <include>*/*/docs/*</include>
         <include>*/*/README.md</include>
         <include>paxos/PROTOCOL.md</include>
+        <include>paxos/src/main/**/group/GroupLoop.java</include>
+        <include>paxos/src/main/**/protocol/*/*.java</include>
         <include>paxos/src/test/model/*</include>
         <include>paxos/src/test/resources/transcripts/*</include>
         <include>paxos/testkit/src/test/resources/mutants/*</include>
@@ -56,6 +58,7 @@
         <include>paxos/testkit/src/main/**/Scenario.java</include>
         <include>paxos/testkit/src/*/**/scenarios/*.java</include>
         <include>examples/benchmark/src/**/Limit.java</include>
+        <include>examples/benchmark/src/main/**/ycsb/*Table.java</include>
         <include>examples/echo/src/main/**</include>
         <include>examples/journey/src/**/ReplicaReads.java</include>
         <include>examples/journey/src/**/RoutedBatcher.java</include>
