@@ -171,9 +171,12 @@ public final class HealthCheck {
     return reader.of(group, node -> layer == null ? Tenure.LASTING : layer.tenure(node));
   }
 
+  /** Requests need no catalog, but a rollout must not end its majority. Rule I8. */
   private boolean isRequired(ReadOnlyGroup group) {
     Managed layer = managed;
-    return layer == null || !layer.isOptional(group);
+    return layer == null
+        || !layer.isOptional(group)
+        || (group.id() == Catalog.GROUP && factsOf(group).misses(self));
   }
 
   private Verdict judge(ReadOnlyGroup group, GroupFacts facts) {

@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("extended")
 final class SafeRolloutTest {
-  private record Situation(Condition group, boolean isPaused, Grace grace) {}
+  /** With {@code isCut}, the first two members do not reach each other. */
+  private record Situation(Condition group, boolean isPaused, Grace grace, boolean isCut) {
+    Situation(Condition group, boolean isPaused, Grace grace) {
+      this(group, isPaused, grace, false);
+    }
+  }
 
   /** The exceptions, with the first cell of their rows in the manual. */
   private enum Exemption {
@@ -46,6 +51,9 @@ final class SafeRolloutTest {
     NEW_ADDRESS(
         "A node that is not ephemeral is replaced at another address.",
         each -> each.group.has(place -> place.is(State.DOWN))),
+
+    /** Both nodes serve through a third one, and neither is more at fault than the other. */
+    CUT("The link between two nodes is cut.", each -> each.isCut),
 
     /** Each member is needed for the majority. */
     SMALL("A group has fewer than three members.", each -> each.group.places().size() < 3),
@@ -75,6 +83,7 @@ final class SafeRolloutTest {
     for (int members : List.of(2, 3, 5)) {
       Condition.forEach(members, group -> check(new Situation(group, false, Grace.NONE)));
     }
+    Condition.forEach(3, group -> check(new Situation(group, false, Grace.NONE, true)));
     for (Grace grace : Grace.values()) {
       Condition.forEach(3, group -> check(new Situation(group, grace == Grace.NONE, grace)));
     }
@@ -129,8 +138,10 @@ final class SafeRolloutTest {
     if (!areAllReady(now)) {
       return;
     }
-    if (now.group.nodes(Place::isUp).stream()
-        .noneMatch(node -> isHarmful(now.group, node, now.isPaused))) {
+    boolean needsThird = now.isCut && now.group.places().get(2).votes();
+    if (!needsThird
+        && now.group.nodes(Place::isUp).stream()
+            .noneMatch(node -> isHarmful(now.group, node, now.isPaused))) {
       safeStops++;
       return;
     }
