@@ -159,8 +159,7 @@ final class EphemeralDisputesTest {
     assertNotEquals(
         Status.OK, lab.cluster.node(2).group("g").propose(FaultyCounters.FATAL).join().status());
     lab.await(2, State.WAITING);
-    start(3);
-    Wait.seconds(30).until(() -> lab.cluster.catalog(0).layout().nodes().size() == 4);
+    startAndAwait(3);
     lab.cluster.stop(2);
     assertMembers(0, 1, 3);
     awaitHealth(lab.cluster.node(0), "Deploy a corrected machine");
@@ -179,6 +178,38 @@ final class EphemeralDisputesTest {
     lab.await(4, State.SERVING);
     assertEquals(Status.OK, lab.resolve(4, 4).status());
     assertEquals(before + 11, lab.read(5));
+  }
+
+  /** The group has a free place, which the new node cannot fill before the decision. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aCorrectedReleaseIsRolledOutIfAWaitingGroupInDisputeHasShrunk(int before)
+      throws IOException {
+    lab.write("x", before);
+    beginDispute(0);
+    lab.throwing.addAll(List.of(0, 1, 2));
+    assertNotEquals(
+        Status.OK,
+        lab.cluster.node(1).group("g").propose(TestCluster.bytes("bad")).join().status());
+    List.of(0, 1, 2).forEach(place -> lab.await(place, State.WAITING));
+    lab.cluster.stop(2);
+    assertMembers(0, 1);
+    Node old = lab.cluster.node(1);
+    awaitHealth(old, Remedy.CORRECT_MACHINE.advice);
+
+    Node corrected = start(3);
+    Wait.seconds(30)
+        .until(
+            corrected::health,
+            health ->
+                health.isReady() || old.health().toString().contains(Remedy.NAME_STATE.advice));
+    if (corrected.health().isReady()) {
+      lab.cluster.stop(0);
+    }
+
+    awaitHealth(old, Remedy.NAME_STATE.advice);
+    assertEquals(Status.OK, lab.resolve(3, 3).status());
+    assertEquals(before + 11, lab.read(3));
   }
 
   /** The killed member keeps its place during the dispute, so a new node must not wait for it. */
@@ -203,6 +234,48 @@ final class EphemeralDisputesTest {
     awaitHealth(old, Remedy.NAME_STATE.advice);
     assertEquals(Status.OK, lab.resolve(3, 3).status());
     assertEquals(11, lab.read(3));
+  }
+
+  /**
+   * A new replica that gets the log from the witness needs the named state, and no member runs that
+   * could write a checkpoint. Rule H17.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCorrectedReleaseIsRolledOutIfAllMembersWaitAfterADecision(boolean isKeeperReplaced)
+      throws IOException {
+    lab.startWitness(6);
+    lab.cluster.node(6).ready().join();
+    lab.cluster.stop(2);
+    assertMembers(0, 1, 6);
+    beginDispute(0);
+    assertEquals(Status.OK, lab.resolve(1, 1).status());
+    Wait.seconds(30).until(() -> lab.repairs(0) == 1);
+    lab.await(0, State.SERVING);
+    int second = isKeeperReplaced ? 3 : 1;
+    if (isKeeperReplaced) {
+      startAndAwait(second);
+      lab.cluster.stop(1);
+    }
+    lab.throwing.addAll(List.of(0, second));
+    assertNotEquals(
+        Status.OK,
+        lab.cluster.node(0).group("g").propose(TestCluster.bytes("bad")).join().status());
+    awaitHealth(lab.cluster.node(0), Remedy.CORRECT_MACHINE.advice);
+    HookedWorld world = new HookedWorld();
+    world.drops = message -> message.getGroup() == lab.group && message.hasCheckpointOffer();
+    lab.cluster.worlds.put(4, world);
+    Node corrected = start(4);
+    lab.await(4, State.REBUILDING);
+    world.drops = message -> false;
+
+    Wait.seconds(30).until(corrected::health, Health::isReady);
+    lab.cluster.stop(0);
+    startAndAwait(5);
+    lab.cluster.stop(second);
+
+    assertMembers(4, 5, 6);
+    assertEquals(11, lab.read(5));
   }
 
   /** The steps of "End a dispute". The cause begins a further dispute during its correction. */

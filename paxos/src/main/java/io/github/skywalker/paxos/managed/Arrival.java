@@ -207,7 +207,7 @@ final class Arrival {
               : takeover;
     } else if (self != null && Placement.Site.stays(self)) {
       takeover =
-          hasFreePlace(row)
+          hasFreePlace(row) && Takeover.canGrow(facts, self.getWitness())
               ? Takeover.awaiting(facts)
               : Takeover.of(facts, self.getWitness(), isEphemeral, view.catalog().isPaused());
     }

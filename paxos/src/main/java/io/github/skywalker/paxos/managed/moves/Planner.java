@@ -248,6 +248,7 @@ public final class Planner {
               || timeouts.isOverdue(group.getMove())
               || hasLostTarget(group, targets)
               || comesTooLate(group, siteOf)
+              || blocksInheritance(group)
               || versions.isTooOld(group.getMove().getTo(), group)
               || hasUselessTarget(group, siteOf)
               || !view.allows(group, group.getMove())
@@ -294,6 +295,13 @@ public final class Planner {
     return group.getMove().getTo() != 0
         && Placement.mustShrink(
             group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
+  }
+
+  /** In a dispute, a new replica gets a state only in place of a closing member. Rule H15. */
+  private boolean blocksInheritance(CatalogGroup group) {
+    return group.getMove().getFrom() == 0
+        && group.getMembersList().stream().anyMatch(view::drainsItself)
+        && view.facts(group).has(each -> each.copy().condition().isInDispute());
   }
 
   /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */

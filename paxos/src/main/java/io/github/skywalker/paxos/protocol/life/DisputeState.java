@@ -185,11 +185,13 @@ public record DisputeState(
         : with(left);
   }
 
-  /** Lets the members that serve take the place of keepers that do not. Rules H17, I3. */
+  /** Lets the members that serve, or else wait, succeed the keepers that do not. Rules H17, I3. */
   DisputeState withSuccessors(Survey survey, Situation now) {
     List<Integer> keepers = decision.keepers();
     Predicate<Survey.Answer> serves =
-        answer -> answer.holds(decision.instance()) && !answer.isInDispute();
+        survey.nodes(Survey.Answer::runs).isEmpty()
+            ? answer -> answer.waitsAfter(decision.instance())
+            : answer -> answer.holds(decision.instance()) && !answer.isInDispute();
     if (!isOverruled() || survey.nodes(serves).stream().anyMatch(keepers::contains)) {
       return this;
     }

@@ -608,7 +608,8 @@ public final class Life {
         rebuild = present;
         backoff.reset();
         setback = null;
-        if (fault.isOfDecision() && hasStarted && wait == null && setup.hasCheckpoints()) {
+        boolean hasState = hasStarted && wait == null && now.heldUpTo() > 0;
+        if (fault.isOfDecision() && hasState && setup.hasCheckpoints()) {
           present.preserveFirst();
         }
       }

@@ -84,6 +84,9 @@ final class Rebuild {
   /** See {@link LifeView#wantedInstance}. */
   private long wanted;
 
+  /** The least instance of a checkpoint from which the own log leads to the present. */
+  private long usable;
+
   private int requests;
 
   /** Whether the machines continue from the state that they have stored, as after a restart. */
@@ -290,11 +293,12 @@ final class Rebuild {
 
   /** The new state contains all values that this replica has executed, so reads never go back. */
   private void want(Skips skips, Situation now) {
-    wanted = Math.max(Math.max(1, decidedAt), Math.max(now.chosenUpTo(), now.heldUpTo()));
+    usable = Math.max(Math.max(1, decidedAt), now.heldUpTo());
     for (Skip skip : skips.all()) {
       // An earlier checkpoint may contain the skipped command. Rule K5.
-      wanted = Math.max(wanted, skip.decidedAt());
+      usable = Math.max(usable, skip.decidedAt());
     }
+    wanted = Math.max(usable, now.chosenUpTo());
     requests = 0;
   }
 
@@ -324,10 +328,35 @@ final class Rebuild {
                 .filter(dispute::acceptsStateOf)
                 .sorted(Comparator.comparing(node -> node != dispute.decision().node()))
                 .toList();
+    if (sources.isEmpty() && wanted > 0 && decidedAt > 0 && setup.origin() == Setup.Origin.TYPE) {
+      sources = settleForWaitingKeepers(survey, dispute, now);
+    }
     if (wanted > 0 && !sources.isEmpty() && !now.isArriving()) {
       int node = sources.get(requests++ / REQUESTS_PER_NODE % sources.size());
       out.add(new LifeEffect.AskForState(node, wanted));
     }
+  }
+
+  /**
+   * Returns the keepers that wait, if no replica runs. They write no new checkpoint, so this
+   * replica takes their last one, and serves when it has executed its log after it. Rule H17.
+   */
+  private List<Integer> settleForWaitingKeepers(
+      Survey survey, DisputeState dispute, Situation now) {
+    long least = Math.max(usable, now.heldUpTo());
+    List<Integer> keepers =
+        survey.nodes(answer -> answer.waitsAfter(least)).stream()
+            .filter(dispute::acceptsStateOf)
+            .toList();
+    // A checkpoint of another sender is on the disk, and only a later one replaces it.
+    if (keepers.isEmpty()
+        || arrival != Arrival.NONE
+        || !survey.nodes(Survey.Answer::runs).isEmpty()) {
+      return List.of();
+    }
+    wanted = least;
+    upTo = now.chosenUpTo();
+    return keepers;
   }
 
   /** Notes a checkpoint of another node. */

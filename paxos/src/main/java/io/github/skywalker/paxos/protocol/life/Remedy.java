@@ -11,7 +11,8 @@ public enum Remedy {
   NONE(""),
   REPAIR_MEMBERS(
       "Start the members that are down, and correct the faults that the others report. If they are"
-          + " lost for good, recover the group; if the catalog lacks its majority too, recover that first"),
+          + " lost for good, recover the group; if the catalog lacks its majority too, recover that"
+          + " first"),
   NAME_STATE(
       "See \"skywalker dispute GROUP\", and name the right one with \"skywalker resolve-dispute"
           + " GROUP NODE\""),

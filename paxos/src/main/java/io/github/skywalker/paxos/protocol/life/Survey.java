@@ -55,6 +55,11 @@ public record Survey(SortedMap<Integer, Answer> answers) {
     boolean holds(long instance) {
       return machines == Machines.RUNNING && appliedUpTo >= instance;
     }
+
+    /** Returns whether the replica waits after an instance, and may offer its last checkpoint. */
+    boolean waitsAfter(long instance) {
+      return machines == Machines.FAILED && appliedUpTo >= instance && !isInDispute;
+    }
   }
 
   /** Returns the nodes whose answers match, in ascending order. */

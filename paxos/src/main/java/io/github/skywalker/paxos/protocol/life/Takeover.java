@@ -15,15 +15,26 @@ public enum Takeover {
         : LOST;
   }
 
+  /** Returns whether a new node can get a free place in a group before the next node closes. */
+  public static boolean canGrow(GroupFacts group, boolean isWitness) {
+    return isWitness || !needsRelease(group);
+  }
+
+  /**
+   * An empty replica gets no state in a dispute, and a silent member keeps its place (I4). If no
+   * state can be named, only the rollout of a corrected release ends that, so it must not wait.
+   */
+  private static boolean needsRelease(GroupFacts group) {
+    return !group.has(ReplicaFacts::canBeNamed)
+        && group.has(each -> each.copy().condition().isInDispute());
+  }
+
   /** Judges a group that has enough members, for a new node that is none of them. */
   public static Takeover of(
       GroupFacts group, boolean isWitness, boolean isEphemeral, boolean isPaused) {
     // A state that runs would end with its node. One that waits has only files, which move (H15).
     boolean needsDecision = group.has(ReplicaFacts::canBeNamed);
-    // A silent member keeps its place in a dispute (I4). If no state can be named, the dispute ends
-    // only after the rollout of a corrected release, which therefore must not wait for that place.
-    boolean needsRelease =
-        !needsDecision && group.has(each -> each.copy().condition().isInDispute());
+    boolean needsRelease = needsRelease(group);
     boolean hasPlace =
         group.has(
             each ->
