@@ -204,7 +204,7 @@ final class EphemeralReleasesTest {
     lab.write("bad", 1);
     Node faulty = startFaulty(3);
     lab.await(3, GroupReport.State.WAITING);
-    VirtualBed.pass(Duration.ofSeconds(1)); // A node that is unready may not have reported yet.
+    lab.awaitReportOf(3);
     if (isKilled) {
       lab.cluster.worlds.get(0).losesTo = node -> true;
     } else {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
@@ -240,6 +241,16 @@ final class FaultyCounters implements AutoCloseable {
   void await(int place, GroupReport.State state) {
     Wait.seconds(90).until(() -> cluster.node(place).groups().contains(group));
     Wait.seconds(90).until(() -> report(place), report -> report.state() == state);
+  }
+
+  /** Waits until the first three nodes have the report of a new node, which may stay unready. */
+  void awaitReportOf(int place) {
+    Wait.seconds(30).until(() -> cluster.catalog(0).layout().nodes().size() > place);
+    for (int old = 0; old < 3; old++) {
+      LocalReplica catalog = LocalReplica.of(cluster.node(old), Catalog.GROUP);
+      Wait.seconds(30)
+          .until(() -> catalog.report().peers().getOrDefault(cluster.id(place), 0L) > 0);
+    }
   }
 
   void awaitCounts(long first, long second, long third) {
