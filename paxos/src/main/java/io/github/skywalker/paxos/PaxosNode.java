@@ -249,7 +249,7 @@ public final class PaxosNode implements Node {
                 this::statistics,
                 options.storage() == NodeOptions.Storage.MEMORY ? null : options.dataDirectory(),
                 groups::isClosed,
-                world.clock()),
+                resources),
             nodeGroups.monitors.replicas,
             peers.directory::nodes,
             peers,

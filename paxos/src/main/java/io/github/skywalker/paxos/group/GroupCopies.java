@@ -14,24 +14,22 @@ import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Survey;
-import io.github.skywalker.paxos.runtime.GroupContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Collects the votes and states of the replicas of a group for {@link Remainder}. Thread: any. */
 public final class GroupCopies {
-  private final GroupContext context;
-  private final NodeServices services;
+  private final int self;
   private final ReplicaParts parts;
 
   GroupCopies(ReplicaParts parts) {
-    this.context = parts.context();
-    this.services = parts.services();
+    this.self = parts.context().node();
     this.parts = parts;
   }
 
@@ -46,7 +44,7 @@ public final class GroupCopies {
     GroupView view = parts.view();
     MachineFailure failure = life.failure();
     return new Copy(
-        context.node(),
+        self,
         view.participation() == Participation.VOTES,
         condition,
         condition == StateCondition.INTACT ? applied : view.chosenUpTo(),
@@ -54,11 +52,11 @@ public final class GroupCopies {
   }
 
   private ReplicaFacts factsOf(int node) {
-    return services.peers().facts().find(node, parts.id());
+    return parts.services().peers().facts().find(node, parts.id());
   }
 
   private Copy heard(int node) {
-    return node == context.node() ? own() : factsOf(node).copy();
+    return node == self ? own() : factsOf(node).copy();
   }
 
   /** Returns whether the machines of a replica hang, as far as its node has reported. */
@@ -68,7 +66,7 @@ public final class GroupCopies {
 
   /** Returns the most advanced other member that votes and executes; 0 if there is none. */
   int workingMember() {
-    return parts.roles().fullExcept(context.node()).stream()
+    return parts.roles().fullExcept(self).stream()
         .map(this::factsOf)
         .filter(ReplicaFacts::canLead)
         .max(Comparator.comparingLong(ReplicaFacts::chosenUpTo))
@@ -91,23 +89,17 @@ public final class GroupCopies {
     Membership now = parts.view().membership();
     return BuiltInState.apply(now, now.version() + 1, changes)
         .filter(next -> now.version() == version)
-        .flatMap(
-            next ->
-                whyNotRemoved(
-                    idsOf(now).stream().filter(node -> !next.contains(node)).toList(),
-                    next,
-                    needed));
+        .flatMap(next -> whyNotRemoved(idsOf(now), next, needed));
   }
 
   /** Returns why an operator must not delete this replica, if it is no member. */
   public Optional<String> whyNotDeleted() {
     Membership now = parts.view().membership();
-    return now.contains(context.node())
-        ? Optional.empty()
-        : whyNotRemoved(List.of(context.node()), now, now.version());
+    return whyNotRemoved(List.of(self), now, now.version());
   }
 
-  private Optional<String> whyNotRemoved(List<Integer> leaving, Membership next, long needed) {
+  private Optional<String> whyNotRemoved(List<Integer> holders, Membership next, long needed) {
+    List<Integer> leaving = holders.stream().filter(node -> !next.contains(node)).toList();
     Remainder remainder = remainder(leaving, idsOf(next), needed, this::heard);
     return remainder
         .obstacle(Remainder.Step.REMOVE)
@@ -127,18 +119,12 @@ public final class GroupCopies {
   public CompletableFuture<Boolean> confirm(
       Remainder.Step step, List<Integer> leaving, List<Integer> remaining, long needed) {
     CompletableFuture<Function<Integer, Copy>> copies = new CompletableFuture<>();
-    if (services.canRepair()) {
+    if (parts.services().canRepair()) {
       List<Integer> all = Stream.concat(leaving.stream(), remaining.stream()).toList();
-      context
-          .loop()
-          .execute(
-              () ->
-                  parts
-                      .survey()
-                      .ask(
-                          () -> all.stream().filter(this::canAnswer).toList(),
-                          answers ->
-                              copies.complete(node -> told(node, ReplicaSurvey.read(answers)))));
+      Supplier<List<Integer>> asked = () -> all.stream().filter(this::canAnswer).toList();
+      Consumer<Survey> done = survey -> copies.complete(node -> told(node, survey));
+      Runnable ask = () -> parts.survey().ask(asked, got -> done.accept(ReplicaSurvey.read(got)));
+      parts.context().loop().execute(ask);
     } else {
       copies.complete(this::heard); // Older nodes do not answer, and end a replica at any fault.
     }
@@ -147,7 +133,7 @@ public final class GroupCopies {
 
   private boolean canAnswer(int node) {
     Copy copy = heard(node);
-    return node != context.node() && (copy.isIntact() || copy.isImpaired());
+    return node != self && (copy.isIntact() || copy.isImpaired());
   }
 
   /**

@@ -18,17 +18,22 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a new node unready until the groups that lack a member have got one. Otherwise a rollout
  * would stop a further member of them. An ephemeral node also waits for its {@link Trials}, and
- * until it could take over from a node that closes. The last step is its {@link FirstReport}. Rules
- * J9, J13.
+ * until it could take over from a node that closes. Last, its first report must be acknowledged.
+ * Rules J9, J13, J17.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -56,7 +61,7 @@ final class Arrival {
   private final CatalogAccess catalog;
   private final Executor background;
   private final Trials trials;
-  private final FirstReport report;
+  private final Supplier<CompletableFuture<Set<Integer>>> informedPeers;
   private final boolean isEphemeral;
   private final long settlingNanos;
 
@@ -68,11 +73,18 @@ final class Arrival {
 
   private volatile Phase phase = Phase.CATCHING_UP;
   private volatile String reason = "this node is new, and reads the catalog";
+  private boolean isAcknowledged;
   private long waitingSince;
 
   /** Unlike {@link #waitingSince}, an outage of the catalog does not change this time. */
   private long caughtUpAt;
 
+  /**
+   * Creates the check.
+   *
+   * @param informedPeers sends the report at its first call, and returns the peers that have
+   *     acknowledged it
+   */
   Arrival(
       NodeResources resources,
       JoinedCluster cluster,
@@ -80,8 +92,8 @@ final class Arrival {
       Tasks tasks,
       CatalogAccess catalog,
       LocalReplicas replicas,
-      FirstReport report) {
-    this.report = report;
+      Supplier<CompletableFuture<Set<Integer>>> informedPeers) {
+    this.informedPeers = informedPeers;
     this.cluster = cluster;
     this.view = view;
     this.tasks = tasks;
@@ -125,25 +137,38 @@ final class Arrival {
   }
 
   private void await(long now) {
-    CatalogGroup ofCatalog = view.catalog().group(Catalog.GROUP);
-    if (ofCatalog == null || !view.hasMajority(ofCatalog)) { // This node may be cut off.
+    if (!view.hasCatalog()) { // This node may be cut off.
       waitingSince = now;
       brokenSince.clear();
     }
     boolean hasMachines = isEphemeral && !view.isWitness(view.self());
-    String ofTrials = hasMachines ? trials.check(hasSettled(now), now) : null;
+    String ofTrials = hasMachines ? trials.check(now - waitingSince >= settlingNanos, now) : null;
     String obstacle = ofTrials != null ? ofTrials : findAwaitedGroup(now);
     if (obstacle != null) {
       reason = obstacle;
-    } else if (report.check(now - caughtUpAt < settlingNanos)) {
+    } else if (isAcknowledged) {
       phase = Phase.COMPLETE;
     } else {
       reason = UNREPORTED;
+      boolean awaitsMembers = now - caughtUpAt < settlingNanos;
+      tasks.poll(
+          Tasks.ARRIVAL,
+          "Reporting the replicas of this node",
+          () -> informedPeers.get().thenApply(peers -> suffice(peers, awaitsMembers)),
+          () -> isAcknowledged = true);
     }
   }
 
-  private boolean hasSettled(long now) {
-    return now - waitingSince >= settlingNanos;
+  /**
+   * Whether the master of the catalog is informed, and on request its possible successors. Until
+   * then, they would shrink the groups of a closing node instead of moving them here. Thread: any.
+   */
+  private boolean suffice(Set<Integer> informed, boolean awaitsMembers) {
+    CatalogGroup row = view.catalog().group(Catalog.GROUP);
+    Predicate<Integer> knows = node -> node == view.self() || informed.contains(node);
+    return row != null
+        && knows.test(view.leader(row))
+        && (!awaitsMembers || view.catalog().fullMembers(row).stream().allMatch(knows));
   }
 
   private @Nullable String findAwaitedGroup(long now) {
@@ -176,16 +201,15 @@ final class Arrival {
     CatalogGroup row = view.catalog().group(group);
     String prefix = "this node is new, and groups such as " + view.labels().ofGroup(group);
     GroupFacts facts = row == null ? null : view.facts(row);
+    Remedy remedy = facts == null ? Remedy.NONE : Remedy.of(facts, true);
     if (view.catalog().isPaused()) {
       return prefix + " cannot move to it. Moves are paused; run \"skywalker resume-moves\"";
     } else if (facts != null && facts.has(ReplicaFacts::canBeNamed)) {
       return prefix
           + " are in dispute, so the next node that closes could end the only right state."
           + " See \"skywalker dispute\", and decide with \"skywalker resolve-dispute\"";
-    } else if (facts != null && Remedy.of(facts, true) != Remedy.NONE) {
-      return prefix
-          + " still lack a member, and have no working state to copy. "
-          + Remedy.of(facts, true).advice;
+    } else if (remedy != Remedy.NONE) {
+      return prefix + " still lack a member, and have no working state to copy. " + remedy.advice;
     }
     return prefix
         + " still lack a member. \"skywalker moves\" shows the copies, and \"skywalker status\""
@@ -201,10 +225,9 @@ final class Arrival {
     CatalogNode self = view.catalog().node(view.self());
     Takeover takeover = Takeover.NONE;
     if (row.getMembersList().contains(view.self())) {
-      takeover =
-          hasMissedItsEntry(row) || isAboutToShrink(row, facts)
-              ? Takeover.awaiting(facts)
-              : takeover;
+      if (hasMissedItsEntry(row) || isAboutToShrink(row, facts)) {
+        takeover = Takeover.awaiting(facts);
+      }
     } else if (self != null && Placement.Site.stays(self)) {
       takeover =
           hasFreePlace(row) && Takeover.canGrow(facts, self.getWitness())
@@ -242,15 +265,11 @@ final class Arrival {
   private long wanted(CatalogGroup row) {
     if (!isEphemeral && view.catalog().isPaused()) {
       return row.getMembersCount();
+    } else if (row.getId() != Catalog.GROUP) {
+      return row.getReplicas();
     }
-    return row.getId() == Catalog.GROUP
-        ? Math.min(
-            CATALOG_MEMBERS,
-            WitnessBounds.largestGroup(
-                view.runningNodes()
-                    .filter(Placement.Site::stays)
-                    .map(node -> Placement.Site.of(node, true, false))
-                    .toList()))
-        : row.getReplicas();
+    Stream<CatalogNode> staying = view.runningNodes().filter(Placement.Site::stays);
+    List<Placement.Site> sites = staying.map(node -> Placement.Site.of(node, true, false)).toList();
+    return Math.min(CATALOG_MEMBERS, WitnessBounds.largestGroup(sites));
   }
 }

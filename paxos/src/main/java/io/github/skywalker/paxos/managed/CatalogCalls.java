@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.GroupCreation;
+import io.github.skywalker.paxos.managed.catalog.Layouts;
 import io.github.skywalker.paxos.managed.catalog.ManualMove;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
@@ -58,6 +59,7 @@ final class CatalogCalls implements Catalog {
   private final Joining joining;
   private final NewGroups newGroups;
   private final ManagedHealth health;
+  private final Layouts layouts;
   private final CreationTurns creations = new CreationTurns();
 
   CatalogCalls(
@@ -80,6 +82,7 @@ final class CatalogCalls implements Catalog {
     this.sources = sources;
     this.losses = losses;
     this.health = health;
+    this.layouts = new Layouts(view);
   }
 
   /** Passes a result to the executor of callbacks, since users add their own code to the future. */
@@ -226,7 +229,7 @@ final class CatalogCalls implements Catalog {
   }
 
   private void requireFormat4(String feature) {
-    if (!view.hasFormat4()) {
+    if (!view.hasFormat(4)) {
       throw new NodeException(
           Status.CONFLICT,
           feature + " needs format 4. Upgrade all nodes, and finalize the upgrade");
@@ -330,7 +333,7 @@ final class CatalogCalls implements Catalog {
                   + view.labels().ofNode(to)
                   + " is down, or cannot write its log. Choose another node"));
     }
-    if (!view.hasMajority(group)) {
+    if (!view.facts(group).hasMajority()) {
       throw new NodeException(
           Status.UNAVAILABLE,
           ManualMove.refusal(group, "it has no majority. Start its members, or recover it"));
@@ -366,17 +369,17 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public Layout layout() {
-    return health.layout();
+    return health.layout(layouts, view.catalog().groups());
   }
 
   @Override
   public Layout overview() {
-    return health.overview();
+    return health.layout(layouts, layouts.unsettled());
   }
 
   @Override
   public Layout.Excerpt excerpt(int first) {
-    return health.excerpt(first);
+    return layouts.withSums(health.layout(layouts, layouts.unsettledAndFirst(first)));
   }
 
   @Override
@@ -427,7 +430,7 @@ final class CatalogCalls implements Catalog {
       throw new IllegalArgumentException(
           "Messages can be held for 0 to " + MAX_HOLD_TIME.toMinutes() + " minutes; got " + time);
     }
-    return view.hasFormat4()
+    return view.hasFormat(4)
         ? run(
             CatalogCommand.newBuilder()
                 .setHold(MessageHold.newBuilder().setHolder(holder).setMillis(time.toMillis())))

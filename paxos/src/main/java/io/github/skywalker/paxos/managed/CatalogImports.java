@@ -56,7 +56,7 @@ public final class CatalogImports {
   }
 
   private CatalogCommand.Builder command(ImportStep step) {
-    if (!view.hasFormat8()) {
+    if (!view.hasFormat(8)) {
       throw new NodeException(Status.CONFLICT, NEEDS_FORMAT);
     }
     CatalogCommand.Builder command =

@@ -88,7 +88,7 @@ final class GroupEndings {
           List<CatalogGroup> doubtful =
               view.catalog().groups().stream()
                   .filter(row -> row.getId() != Catalog.GROUP)
-                  .filter(row -> !view.hasMajority(row) || hasWitnessButNoLeader(row))
+                  .filter(row -> !view.facts(row).hasMajority() || hasWitnessButNoLeader(row))
                   .toList();
           return surveys
               .of(doubtful)
@@ -191,7 +191,7 @@ final class GroupEndings {
     }
     RecoverGroup.Builder recovery =
         RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
-    if (view.hasFormat4()) {
+    if (view.hasFormat(4)) {
       recovery.setUpTo(newest.getUpTo());
     }
     return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
@@ -238,7 +238,7 @@ final class GroupEndings {
       return awaitDeletion(name, deleted);
     }
     boolean areShards = !rows.isEmpty() && !rows.get(0).getName().equals(name);
-    if (rows.isEmpty() || (areShards && !view.hasFormat7())) {
+    if (rows.isEmpty() || (areShards && !view.hasFormat(7))) {
       throw new NodeException(
           Status.INVALID_NODE,
           meaning == Meaning.SHARDS

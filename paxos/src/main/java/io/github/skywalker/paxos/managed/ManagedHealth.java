@@ -12,7 +12,6 @@ import io.github.skywalker.paxos.managed.moves.FailedReplicas;
 import io.github.skywalker.paxos.managed.requests.NearestReplicas;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class ManagedHealth implements HealthCheck.Managed {
   private final Clock clock;
   private final ManagementLoop management;
-  private final Layouts layouts;
   private final NearestReplicas nearest;
   private final ClusterView view;
   private final ManagedParts parts;
@@ -44,23 +42,7 @@ final class ManagedHealth implements HealthCheck.Managed {
     this.nearest = nearest;
     this.parts = parts;
     this.view = parts.view();
-    this.layouts = new Layouts(view);
     this.isConverting = parts.cluster().card() == null && !parts.groups().present().isEmpty();
-  }
-
-  /** See {@link Catalog#layout}. */
-  Layout layout() {
-    return layout(view.catalog().groups());
-  }
-
-  /** See {@link Catalog#overview}. */
-  Layout overview() {
-    return layout(layouts.unsettled());
-  }
-
-  /** See {@link Catalog#excerpt}. */
-  Layout.Excerpt excerpt(int first) {
-    return layouts.withSums(layout(layouts.unsettledAndFirst(first)));
   }
 
   @Override
@@ -78,14 +60,12 @@ final class ManagedHealth implements HealthCheck.Managed {
   }
 
   @Override
-  public boolean isOptional(ReadOnlyGroup group) {
+  public boolean isRequired(ReadOnlyGroup group) {
     if (!view.catalog().isManaged(group.id())) {
-      return false;
+      return true;
     }
-    CatalogGroup row = view.catalog().group(group.id());
-    return group.id() == Catalog.GROUP
-        || row == null
-        || !(isMember(row, group) || showsFaultyRelease(group));
+    CatalogGroup row = group.id() == Catalog.GROUP ? null : view.catalog().group(group.id());
+    return row != null && (isMember(row, group) || showsFaultyRelease(group));
   }
 
   private boolean isMember(CatalogGroup row, ReadOnlyGroup group) {
@@ -94,11 +74,9 @@ final class ManagedHealth implements HealthCheck.Managed {
 
   /** A rollout must not count on an ephemeral node whose copy of a group waits. Rule G27. */
   private boolean showsFaultyRelease(ReadOnlyGroup group) {
-    if (!group.life().isWaiting() || group.life().failsOnMajority()) {
-      return false;
-    }
-    CatalogNode self = view.catalog().node(view.self());
-    return self != null && self.getEphemeral();
+    return group.life().isWaiting()
+        && !group.life().failsOnMajority()
+        && view.isEphemeral(view.self());
   }
 
   /** A recovery can lose data, so the health advises none for a short silence. */
@@ -110,9 +88,8 @@ final class ManagedHealth implements HealthCheck.Managed {
   }
 
   @Override
-  public boolean hasCatalog() {
-    CatalogGroup row = view.catalog().group(Catalog.GROUP);
-    return row != null && view.hasMajority(row);
+  public boolean lacksCatalog() {
+    return !view.hasCatalog();
   }
 
   @Override
@@ -144,7 +121,8 @@ final class ManagedHealth implements HealthCheck.Managed {
     return found.list();
   }
 
-  private Layout layout(Collection<CatalogGroup> shown) {
+  /** Describes the cluster with some of its groups. */
+  Layout layout(Layouts layouts, Collection<CatalogGroup> shown) {
     List<String> notes =
         Stream.of(
                 Stream.of(management.whyNotStarted(), parts.outages().held()),

@@ -64,7 +64,7 @@ public final class ManagedNode {
   /**
    * Creates the stage, which does nothing before {@link #start}.
    *
-   * @param informedPeers see {@link FirstReport}
+   * @param informedPeers see {@link Arrival}
    * @param balancer receives the facts from the catalog that concern masters
    */
   public ManagedNode(
@@ -137,15 +137,7 @@ public final class ManagedNode {
             access,
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
-    Arrival arrival =
-        new Arrival(
-            resources,
-            cluster,
-            view,
-            tasks,
-            access,
-            replicas,
-            new FirstReport(view, tasks, informedPeers));
+    Arrival arrival = new Arrival(resources, cluster, view, tasks, access, replicas, informedPeers);
     this.drain = new SelfDrain(resources, view, newcomers);
     RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view, outages);
     ManagedParts parts =

@@ -78,6 +78,7 @@ final class ManagementLoop {
   private final SizeCheck size = new SizeCheck();
   private final CatalogMachine machine;
   private final ClusterView view;
+  private final Executor heartbeatLoop;
   private final FeedRequests feedRequests;
   private final MessageHolds holds;
   private final Couriers couriers;
@@ -126,6 +127,7 @@ final class ManagementLoop {
     this.catchUpTime = resources.options().lease().multipliedBy(2);
     this.network = network;
     this.machine = parts.machine();
+    this.heartbeatLoop = resources.loops().ofHeartbeats();
     this.view = parts.view();
     this.feedRequests = parts.feedRequests();
     this.holds = parts.holds();
@@ -294,7 +296,7 @@ final class ManagementLoop {
         told.remove(id); // It registers again, or is forgotten when it is down.
       } else {
         network.forget(id);
-        view.forgetReports(id);
+        heartbeatLoop.execute(() -> view.peers().removed(id));
       }
     }
   }

@@ -79,14 +79,14 @@ final class Registration {
           Tasks.REGISTER,
           "Registering this node in the catalog",
           () -> catalog.submit(CatalogCommand.newBuilder().setRegister(wanted())));
-    } else if (row.getDeparture() != departure && view.hasFormat6()) {
+    } else if (row.getDeparture() != departure && view.hasFormat(6)) {
       CatalogPlan.Builder plan = CatalogPlan.newBuilder();
       plan.addDeparturesBuilder().setMember(self.getMember()).setDeparture(departure);
       tasks.run(
           Tasks.REGISTER,
           "Reporting to the catalog whether this node stays",
           () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
-    } else if (view.hasFormat4() && !isReported(row, room())) {
+    } else if (view.hasFormat(4) && !isReported(row, room())) {
       CatalogNode space = room();
       tasks.run(
           Tasks.REGISTER,
@@ -99,7 +99,7 @@ final class Registration {
   }
 
   private CatalogNode room() {
-    boolean reportsFiles = lacksFiles && view.hasFormat6();
+    boolean reportsFiles = lacksFiles && view.hasFormat(6);
     return CatalogNode.newBuilder()
         .setMember(self.getMember())
         .setLacksSpace(lacksSpace || reportsFiles)
@@ -113,7 +113,7 @@ final class Registration {
   }
 
   private void reportMachines(CatalogNode row) {
-    List<TypeMachines> changed = view.hasFormat5() ? versions.unreported(row) : List.of();
+    List<TypeMachines> changed = view.hasFormat(5) ? versions.unreported(row) : List.of();
     if (changed.isEmpty()) {
       tasks.settled(Tasks.REGISTER);
       return;
@@ -127,7 +127,7 @@ final class Registration {
   }
 
   private PlacedNode wanted() {
-    return self.toBuilder().setEphemeral(self.getEphemeral() && view.hasFormat6()).build();
+    return self.toBuilder().setEphemeral(self.getEphemeral() && view.hasFormat(6)).build();
   }
 
   /** Whether the catalog describes this process, and gives it replicas unless it is drained. */
@@ -184,7 +184,7 @@ final class Registration {
    * Returns why this node gets no further replicas, or keeps them; null if neither. Thread: any.
    */
   @Nullable String warning() {
-    if (self.getEphemeral() && !view.hasFormat6() && view.catalog().node(view.self()) != null) {
+    if (self.getEphemeral() && !view.hasFormat(6) && view.catalog().node(view.self()) != null) {
       return "this ephemeral node cannot move its replicas away when it closes, because that needs"
           + " format 6. Upgrade all nodes, and finalize the upgrade";
     }

@@ -34,7 +34,7 @@ record RequiredGroups(Collection<String> names, ClusterView view, Outages outage
       if (row == null) {
         return "the required group \"" + group + "\" is not created yet";
       }
-      if (!view.hasMajority(row)) {
+      if (!view.facts(row).hasMajority()) {
         return lackOfMajority(row);
       }
     }

@@ -61,7 +61,7 @@ final class SelfDrain {
 
   /** Completes when the node may close; at once unless it is ephemeral. Thread: any. */
   CompletableFuture<Void> begin() {
-    if (!options.ephemeral() || !view.hasFormat6()) {
+    if (!options.ephemeral() || !view.hasFormat(6)) {
       ended.complete(null);
     } else if (hasBegun.compareAndSet(false, true)) {
       long now = clock.nanos();
@@ -153,6 +153,6 @@ final class SelfDrain {
     return id != view.self()
         && Placement.Site.stays(node)
         && !node.getWitness()
-        && !view.hasClosed(id);
+        && !view.peers().hasClosed(id);
   }
 }

@@ -50,7 +50,7 @@ final class Sources {
     if (row == null || group == Catalog.GROUP) {
       return checkpoint(group, List.of(view.self()));
     }
-    if (!view.hasMajority(row)) {
+    if (!view.facts(row).hasMajority()) {
       if (clock.nanos() - deadline < 0 && awaitsReport(row)) {
         CompletableFuture<Void> later = new CompletableFuture<>();
         loop.at(clock.nanos() + leaseNanos / LOOKS_PER_LEASE, () -> later.complete(null));

@@ -13,6 +13,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,22 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: management loop.
  */
 final class Trials {
-  /** The attempt with one group. */
-  private static final class Trial {
-    final int group;
-
-    /** The last instance that the members had reported at the beginning. */
-    final long goal;
-
-    /** The last time at which the members could serve the attempt. */
-    long workedAt;
-
-    Trial(int group, long goal, long now) {
-      this.group = group;
-      this.goal = goal;
-      this.workedAt = now;
-    }
-  }
+  /**
+   * The attempt with one group.
+   *
+   * @param goal the last instance that the members had reported at the beginning
+   * @param workedAt the last time at which the members could serve the attempt
+   */
+  private record Trial(int group, long goal, long workedAt) {}
 
   private final ClusterView view;
   private final LocalReplicas replicas;
@@ -67,7 +59,8 @@ final class Trials {
    * @param hasSettled whether the node has had the time to hear of all replicas
    */
   @Nullable String check(boolean hasSettled, long now) {
-    running.values().removeIf(trial -> isGivenUp(trial, now));
+    List.copyOf(running.keySet())
+        .forEach(type -> running.computeIfPresent(type, (same, trial) -> renew(trial, now)));
     String obstacle = null;
     for (String type : view.catalog().types()) {
       String ofType = passed.contains(type) ? null : check(type, hasSettled, now);
@@ -76,15 +69,16 @@ final class Trials {
     return obstacle;
   }
 
-  private boolean isGivenUp(Trial trial, long now) {
+  /** Returns null if the attempt is given up. */
+  private @Nullable Trial renew(Trial trial, long now) {
     CatalogGroup row = view.catalog().group(trial.group);
     if (row != null && canBeTried(row)) {
-      trial.workedAt = now;
+      return new Trial(trial.group, trial.goal, now);
     } else if (row == null || now - trial.workedAt >= settlingNanos) {
       replicas.release(trial.group);
-      return true;
+      return null;
     }
-    return false;
+    return trial;
   }
 
   private @Nullable String check(String type, boolean hasSettled, long now) {
@@ -118,8 +112,8 @@ final class Trials {
       return null;
     }
     replicas.follow(row.getId());
-    return new Trial(
-        row.getId(), view.facts(row).copies().stream().mapToLong(Copy::upTo).max().orElse(0), now);
+    long goal = view.facts(row).copies().stream().mapToLong(Copy::upTo).max().orElse(0);
+    return new Trial(row.getId(), goal, now);
   }
 
   /** Whether the members can send the group, and their machines do not all hang. */

@@ -162,7 +162,6 @@ public final class NodeMonitors {
     this.health =
         new HealthCheck(
             resources,
-            groups,
             facts,
             new Symptoms(peers.facts, replicas, resources.storage(), peers.network),
             this::warnings);

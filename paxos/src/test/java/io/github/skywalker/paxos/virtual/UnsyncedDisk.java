@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.virtual;
 
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.proto.Stamp;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;

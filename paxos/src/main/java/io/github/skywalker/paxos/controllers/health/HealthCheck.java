@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.controllers.health;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
@@ -10,17 +11,13 @@ import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Readiness;
 import io.github.skywalker.paxos.protocol.life.Readiness.Fault;
 import io.github.skywalker.paxos.protocol.life.Readiness.Grace;
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.paxos.protocol.life.Readiness.Verdict;
 import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
-import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class HealthCheck {
 
   /** A problem that several groups can have in common. */
-  public record Finding(Kind kind, String reason) {}
+  public record Finding(ProblemKind kind, String reason) {}
 
   /**
    * A managed group that this node has failed to open.
@@ -53,27 +50,41 @@ public final class HealthCheck {
    */
   public record Unopened(int group, String reason, boolean isBroken, boolean isOwnFault) {}
 
-  /** The part of a managed cluster in the health of a node. Thread: any. */
+  /** The part of a managed cluster in the health of a node. The defaults are those without one. */
   public interface Managed {
     /** Returns why the node cannot serve any group yet; null if it can. */
-    @Nullable String obstacle();
+    default @Nullable String obstacle() {
+      return null;
+    }
 
-    /** Whether the node serves requests even if this replica does not work. */
-    boolean isOptional(ReadOnlyGroup group);
+    /** Whether the node serves requests only while this replica works. */
+    default boolean isRequired(ReadOnlyGroup group) {
+      return true;
+    }
 
     /** Returns whether a node is expected to keep its replicas. */
-    Tenure tenure(int node);
+    default Tenure tenure(int node) {
+      return Tenure.LASTING;
+    }
 
-    /** Whether this node hears a majority of the catalog vote. */
-    boolean hasCatalog();
+    /** Whether this node hears no majority of the catalog vote. */
+    default boolean lacksCatalog() {
+      return false;
+    }
 
     /** Returns the groups that this node should serve, and has failed to open. */
-    Stream<Unopened> unopened();
+    default Stream<Unopened> unopened() {
+      return Stream.empty();
+    }
 
     /** Whether this node has tried to open all its groups, and some have failed. */
-    boolean cannotOpen();
+    default boolean cannotOpen() {
+      return false;
+    }
 
-    List<Health.Problem> warnings();
+    default List<Health.Problem> warnings() {
+      return List.of();
+    }
   }
 
   /**
@@ -82,9 +93,16 @@ public final class HealthCheck {
    * @param isFit whether the node is fit in spite of it
    * @param isFinal whether waiting cannot help
    */
-  private record Case(List<Integer> groups, Finding finding, boolean isFit, boolean isFinal) {}
+  private record Case(List<Integer> groups, Finding finding, boolean isFit, boolean isFinal) {
+    static Case refusal(List<Integer> groups, String reason, boolean isFit) {
+      return new Case(groups, new Finding(ProblemKind.REFUSES, reason), isFit, false);
+    }
+  }
 
   private record Assessment(List<Case> cases, boolean isFit, boolean isReady) {}
+
+  /** Stands in on a static node, and on a managed one that is starting. */
+  private static final Managed NO_CLUSTER = new Managed() {};
 
   private static final String BROKEN =
       "the group is broken on all its running members. The status of the members has the cause";
@@ -107,33 +125,27 @@ public final class HealthCheck {
   private final FactReader reader;
   private final Symptoms symptoms;
   private final Supplier<List<Health.Problem>> otherWarnings;
-  private final Clock clock;
   private final NodeLabels labels;
-  private final CheckpointTrials trials;
-  private volatile @Nullable Managed managed;
+  private volatile Managed managed = NO_CLUSTER;
 
   /**
    * Creates the check of a node.
    *
-   * @param groups a view of the groups that are open on the node
    * @param facts the state of the node and its peers, on which the health of each group depends
    * @param otherWarnings returns the warnings of the other checks
    */
   public HealthCheck(
       NodeResources resources,
-      Map<Integer, ReadOnlyGroup> groups,
       Supplier<?> facts,
       Symptoms symptoms,
       Supplier<List<Health.Problem>> otherWarnings) {
     this.self = resources.nodeId();
     this.isManaged = resources.options().managed().isPresent();
-    this.groups = groups;
     this.reader = symptoms.reader();
+    this.groups = reader.groups();
     this.symptoms = symptoms;
     this.otherWarnings = otherWarnings;
-    this.clock = resources.clock();
     this.labels = resources.labels();
-    this.trials = resources.trials();
     this.suspects =
         resources
             .changes()
@@ -167,15 +179,12 @@ public final class HealthCheck {
   }
 
   private GroupFacts factsOf(ReadOnlyGroup group) {
-    Managed layer = managed;
-    return reader.of(group, node -> layer == null ? Tenure.LASTING : layer.tenure(node));
+    return reader.of(group, managed::tenure);
   }
 
   /** Requests need no catalog, but a rollout must not end its majority. Rule I8. */
   private boolean isRequired(ReadOnlyGroup group) {
-    Managed layer = managed;
-    return layer == null
-        || !layer.isOptional(group)
+    return managed.isRequired(group)
         || (group.id() == Catalog.GROUP && factsOf(group).misses(self));
   }
 
@@ -188,7 +197,9 @@ public final class HealthCheck {
     LifeView life = group.life();
     if (isManaged && group.view().awaitsState() && !isBehind(group, facts)) {
       return Grace.IMPORT;
-    } else if (hasBeenFit && life.isWaiting() && clock.nanos() - life.failedAt() < REPORT_NANOS) {
+    } else if (hasBeenFit
+        && life.isWaiting()
+        && reader.clock().nanos() - life.failedAt() < REPORT_NANOS) {
       return Grace.FAILED_COMMAND;
     }
     return hasBeenFit && group.isNew() ? Grace.NEW_GROUP : Grace.NONE;
@@ -204,10 +215,9 @@ public final class HealthCheck {
     // A managed replica tries a command again, and its group may turn out to be broken.
     boolean isFinal =
         fault == Fault.HALTED
-            && (managed == null
+            && (managed == NO_CLUSTER
                 || (group.life().needsRestart() && facts.has(ReplicaFacts::executes)));
     Finding finding = new Finding(fault.kind, symptoms.describe(fault, group, facts));
-
     return Optional.of(new Case(List.of(group.id()), finding, verdict.isFit(), isFinal));
   }
 
@@ -219,13 +229,11 @@ public final class HealthCheck {
   private Assessment assess(boolean isComplete) {
     // Read first: the groups that the start of a managed node opens or gives up are then complete.
     List<Case> cases = new ArrayList<>(ofNode().stream().toList());
-    for (Unopened each : unopened().toList()) {
-      Finding finding =
-          new Finding(Kind.REFUSES, "this node cannot open the group: " + each.reason());
-      cases.add(new Case(List.of(each.group()), finding, !each.isOwnFault(), false));
+    for (Unopened each : managed.unopened().toList()) {
+      String reason = "this node cannot open the group: " + each.reason();
+      cases.add(Case.refusal(List.of(each.group()), reason, !each.isOwnFault()));
     }
-    boolean isStrict = managed == null;
-    Predicate<Case> blocks = each -> isStrict || !each.isFit();
+    Predicate<Case> blocks = each -> managed == NO_CLUSTER || !each.isFit();
     Optional<Case> first = Optional.empty();
     if (isComplete) {
       suspects().filter(this::isRequired).forEach(group -> examine(group).ifPresent(cases::add));
@@ -265,7 +273,8 @@ public final class HealthCheck {
     SortedSet<Integer> broken = brokenGroups();
     return new Health(
         findings(now).entrySet().stream()
-            .map(each -> named(new Health.Problem(each.getValue(), each.getKey().reason())))
+            .map(each -> new Health.Problem(each.getValue(), each.getKey().reason()))
+            .map(each -> NodeLabels.named(each, labels))
             .toList(),
         warnings(broken),
         broken,
@@ -300,7 +309,7 @@ public final class HealthCheck {
         idsOf(
             each ->
                 (each.life().isStopped() || each.status().hangs()) && factsOf(each).isBroken(self));
-    unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
+    managed.unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
     return broken;
   }
 
@@ -329,13 +338,7 @@ public final class HealthCheck {
 
   /** See {@link Managed#cannotOpen}. */
   public boolean cannotOpen() {
-    Managed layer = managed;
-    return layer != null && layer.cannotOpen();
-  }
-
-  private Stream<Unopened> unopened() {
-    Managed layer = managed;
-    return layer == null ? Stream.empty() : layer.unopened();
+    return managed.cannotOpen();
   }
 
   /** Whether all groups have halted for good, as after a failure of the log. */
@@ -347,20 +350,15 @@ public final class HealthCheck {
   }
 
   private Optional<Case> ofNode() {
-    Managed layer = managed;
-    if (layer == null) {
+    if (managed == NO_CLUSTER) {
       boolean isEmptyWitness = reader.isWitness().test(self) && groups.isEmpty();
-      return refusal(
-          List.of(), isManaged ? "this node is starting" : isEmptyWitness ? NO_GROUPS : null);
+      String reason = isManaged ? "this node is starting" : isEmptyWitness ? NO_GROUPS : null;
+      return Optional.ofNullable(reason).map(why -> Case.refusal(List.of(), why, false));
     } else if (hasNodeEnded()) { // The catalog may be the only group, and is optional.
       return ofCatalog().map(each -> new Case(each.groups, each.finding, false, true));
     }
-    return refusal(List.of(Catalog.GROUP), layer.obstacle());
-  }
-
-  private static Optional<Case> refusal(List<Integer> ids, @Nullable String reason) {
-    return Optional.ofNullable(reason)
-        .map(why -> new Case(ids, new Finding(Kind.REFUSES, why), false, false));
+    return Optional.ofNullable(managed.obstacle())
+        .map(why -> Case.refusal(List.of(Catalog.GROUP), why, false));
   }
 
   private Optional<Case> ofCatalog() {
@@ -368,33 +366,23 @@ public final class HealthCheck {
   }
 
   /** See {@link Health#warnings}. */
-  List<Health.Problem> warnings() {
-    return warnings(brokenGroups());
-  }
-
-  private List<Health.Problem> warnings(SortedSet<Integer> broken) {
+  List<Health.Problem> warnings(SortedSet<Integer> broken) {
     Warnings found = new Warnings();
     broken.forEach(id -> found.add(BROKEN, id));
     suspects().forEach(group -> found.add(advise(group), group.id()));
-    Managed layer = managed;
-    if (layer != null) {
+    if (managed != NO_CLUSTER) {
       String prefix = "groups cannot be created or moved, because the catalog is not available: ";
       ofCatalog().ifPresent(each -> found.add(prefix + each.finding.reason(), Catalog.GROUP));
     }
-    return Stream.of(
-            found.list(),
-            otherWarnings.get(),
-            layer == null ? List.<Health.Problem>of() : layer.warnings())
+    return Stream.of(found.list(), otherWarnings.get(), managed.warnings())
         .flatMap(List::stream)
-        .map(this::named)
+        .map(each -> NodeLabels.named(each, labels))
         .toList();
   }
 
   /** Names the next step for a group that is in dispute, or serves nothing. Rule I9. */
   private @Nullable String advise(ReadOnlyGroup group) {
-    Managed layer = managed;
-    GroupFacts facts = factsOf(group);
-    Remedy remedy = Remedy.of(facts, layer == null || layer.hasCatalog());
+    Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
     String difference = group.life().dispute().describeDifference(labels);
     if (difference != null) {
       return remedy == Remedy.NONE ? difference : difference + ". " + remedy.advice;
@@ -403,19 +391,6 @@ public final class HealthCheck {
     return isDown && isRequired(group) && !group.view().awaitsState()
         ? "the group serves nothing. " + remedy.advice
         : null;
-  }
-
-  private Health.Problem named(Health.Problem problem) {
-    return NodeLabels.named(problem, labels);
-  }
-
-  /** See {@link io.github.skywalker.api.NodeReport#notes}. */
-  List<String> notes() {
-    return trials.notes();
-  }
-
-  Labels labels() {
-    return labels;
   }
 
   /** Called once by a managed node, before users can ask for its health. */

@@ -9,13 +9,13 @@ import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
-import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
+import io.github.skywalker.paxos.runtime.CheckpointTrials;
 import io.github.skywalker.paxos.runtime.NodeLabels;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
@@ -53,6 +53,7 @@ public final class NodeReporter {
   private final Map<Integer, ReadOnlyGroup> groups;
   private final HealthCheck healthCheck;
   private final Labels labels;
+  private final CheckpointTrials trials;
   private final Supplier<NodeStatistics> statistics;
   private final @Nullable Path dataDirectory;
   private final BooleanSupplier isClosing;
@@ -72,15 +73,16 @@ public final class NodeReporter {
       Supplier<NodeStatistics> statistics,
       @Nullable Path dataDirectory,
       BooleanSupplier isClosing,
-      Clock clock) {
+      NodeResources resources) {
     this.self = self;
     this.groups = groups;
     this.healthCheck = healthCheck;
-    this.labels = healthCheck.labels();
+    this.labels = resources.labels();
+    this.trials = resources.trials();
     this.statistics = statistics;
     this.dataDirectory = dataDirectory;
     this.isClosing = isClosing;
-    this.clock = clock;
+    this.clock = resources.clock();
     this.started = clock.nanos();
   }
 
@@ -96,8 +98,7 @@ public final class NodeReporter {
         String text =
             NodeLabels.named(new Health.Problem(each.getValue(), finding.reason()), labels)
                 .toString();
-        problems.add(
-            new NodeReport.Problem(kind(finding.kind()), each.getValue().size(), shorten(text)));
+        problems.add(new NodeReport.Problem(finding.kind(), each.getValue().size(), shorten(text)));
       }
     }
 
@@ -123,11 +124,11 @@ public final class NodeReporter {
                 .limit(selection.count())
                 .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
                 .toList(),
-        healthCheck.warnings().stream()
+        healthCheck.warnings(healthCheck.brokenGroups()).stream()
             .limit(NodeReport.MAX_PROBLEMS)
             .map(warning -> shorten(warning.toString()))
             .toList(),
-        healthCheck.notes());
+        trials.notes());
   }
 
   private Comparator<ReadOnlyGroup> order(List<ReadOnlyGroup> found, Map<Integer, String> reasons) {
@@ -151,16 +152,6 @@ public final class NodeReporter {
       }
     }
     return new DiskSpace(0, 0);
-  }
-
-  private static ProblemKind kind(Kind kind) {
-    return switch (kind) {
-      case STUCK, REBUILDS -> ProblemKind.HALTED;
-      case NO_MASTER -> ProblemKind.NO_MASTER;
-      case REFUSES -> ProblemKind.REFUSES;
-      case LAGS -> ProblemKind.LAGS;
-      case DISAGREES -> ProblemKind.DISPUTED;
-    };
   }
 
   /** Returns the groups that match a search. A search needs no token, so it finds no messages. */

@@ -10,13 +10,14 @@ import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.Remainder.Reason;
+import io.github.skywalker.paxos.protocol.life.Remainder.Step;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Contact;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Presence;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.paxos.runtime.changes.Subscription;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -65,8 +66,6 @@ public final class ReplicaCheck {
   private final Map<Integer, ReadOnlyGroup> groups;
   private final FactReader reader;
   private final Supplier<Links> links;
-
-  private final Clock clock;
   private final WorkList withWarnings;
 
   /** The groups in the log that were not opened since the start. */
@@ -79,7 +78,6 @@ public final class ReplicaCheck {
     this.groups = reader.groups();
     this.reader = reader;
     this.links = links;
-    this.clock = reader.clock();
     this.withWarnings = changes.list(id -> !warningsOf(id).isEmpty());
   }
 
@@ -129,8 +127,7 @@ public final class ReplicaCheck {
         group.status().roles().hasWitness() ? workingMembers(group, reader.of(group)) : List.of();
     return working.size() != 1
         ? null
-        : "node "
-            + labels.ofNode(working.get(0))
+        : name(working.get(0))
             + " is the only working full member, and a witness has no state. Keep that node"
             + " running, and start or add another full member";
   }
@@ -162,26 +159,25 @@ public final class ReplicaCheck {
   }
 
   private String describe(Links.Link link) {
-    return String.format(
-        "the link between node %s and node %s is cut",
-        labels.ofNode(link.low()), labels.ofNode(link.high()));
+    return "the link between " + name(link.low()) + " and " + name(link.high()) + " is cut";
   }
 
   private @Nullable String warning(ReadOnlyGroup group, ReplicaFacts peer) {
-    int node = peer.node();
     if (peer.presence() == Presence.STRANGER) {
-      return "node "
-          + labels.ofNode(node)
+      return name(peer.node())
           + " has another group with this id: its founding members differ. The two nodes ignore"
           + " each other in it. Give one of the groups a new id";
     }
-    return (peer.isAbsent() || peer.presence() == Presence.CANNOT_OPEN)
-            && group.membership().contains(node)
-        ? "node "
-            + labels.ofNode(node)
+    boolean isMissing = peer.isAbsent() || peer.presence() == Presence.CANNOT_OPEN;
+    return isMissing && group.membership().contains(peer.node())
+        ? name(peer.node())
             + " is a member, but the group is not open on it. Open it there, or remove the node"
             + " from the membership"
         : null;
+  }
+
+  private String name(int node) {
+    return "node " + labels.ofNode(node);
   }
 
   /**
@@ -192,7 +188,7 @@ public final class ReplicaCheck {
    *     report that
    */
   public CompletableFuture<StopCheck> checkStop(RunLoop loop, Duration lease) {
-    long deadline = clock.nanos() + lease.toNanos();
+    long deadline = reader.clock().nanos() + lease.toNanos();
     Map<Integer, Long> known = new HashMap<>();
     return CompletableFuture.completedFuture(known)
         .thenComposeAsync(empty -> checkStop(empty, deadline, loop), loop);
@@ -207,49 +203,48 @@ public final class ReplicaCheck {
   private CompletableFuture<StopCheck> checkStop(
       Map<Integer, Long> known, long deadline, RunLoop loop) {
     Warnings found = new Warnings();
-    long now = clock.nanos();
     boolean isLearning = false;
     for (ReadOnlyGroup group : groups.values()) {
       GroupView view = group.view();
       if (!view.membership().contains(self) || group.life().hasEnded()) {
         continue;
       }
-
       long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
       GroupFacts facts = reader.of(group);
       long near = Math.max(view.membership().version(), view.chosenUpTo() - Replica.NEAR_INSTANCES);
-      String obstacle = whyNotStopped(facts, Math.max(near, needed));
-      isLearning |= obstacle != null && whyNotStopped(facts, near) == null;
-      found.add(obstacle, group.id());
+      long goal = Math.max(near, needed);
+      Reason reason = afterStop(facts, goal).obstacle(Step.STOP).orElse(null);
+      if (reason != null) {
+        isLearning |= afterStop(facts, near).obstacle(Step.STOP).isEmpty();
+        found.add(explain(reason, facts, goal), group.id());
+      }
     }
-    if (!isLearning || now - deadline >= 0) {
+    if (!isLearning || reader.clock().nanos() - deadline >= 0) {
       return CompletableFuture.completedFuture(new StopCheck(named(found)));
     }
-    Executor later = task -> loop.at(clock.nanos() + POLL_NANOS, task);
+    Executor later = task -> loop.at(reader.clock().nanos() + POLL_NANOS, task);
     return CompletableFuture.completedFuture(known)
         .thenComposeAsync(same -> checkStop(same, deadline, loop), later);
   }
 
-  private @Nullable String whyNotStopped(GroupFacts facts, long needed) {
+  private Remainder afterStop(GroupFacts facts, long needed) {
     Set<Links.Link> cut = links.get().cut();
-    Remainder remainder =
-        facts.afterStop(self, needed, (one, other) -> cut.contains(Links.Link.of(one, other)));
-    Remainder.Reason reason = remainder.obstacle(Remainder.Step.STOP).orElse(null);
-    if (reason == null) {
-      return null;
-    } else if (reason != Remainder.Reason.NO_MAJORITY) {
-      boolean isLast = reason == Remainder.Reason.LAST_STATE;
-      return "node "
-          + labels.ofNode(self)
-          + (isLast ? " is the last full member that can serve: " : " is needed, because ")
-          + remainder.explain(reason, labels);
+    return facts.afterStop(self, needed, (one, other) -> cut.contains(Links.Link.of(one, other)));
+  }
+
+  private String explain(Reason reason, GroupFacts facts, long needed) {
+    Remainder remainder = afterStop(facts, needed);
+    if (reason != Reason.NO_MAJORITY) {
+      boolean isLast = reason == Reason.LAST_STATE;
+      String role = isLast ? " is the last full member that can serve: " : " is needed, because ";
+      return name(self) + role + remainder.explain(reason, labels);
     }
     List<Integer> voters = facts.nodes(each -> each.node() != self && each.backsStop(needed));
     List<String> missing = new ArrayList<>();
     for (int node : facts.nodes(each -> each.node() != self && !each.backsStop(needed))) {
-      missing.add("node " + labels.ofNode(node) + " " + whyNotCounted(facts.on(node)));
+      missing.add(name(node) + " " + whyNotCounted(facts.on(node)));
     }
-    cut.stream()
+    links.get().cut().stream()
         .filter(link -> voters.contains(link.low()) && voters.contains(link.high()))
         .forEach(link -> missing.add(describe(link)));
     return String.format(

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.controllers.health;
 
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.paxos.runtime.NodeLabels;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Labels;
@@ -87,7 +87,7 @@ public final class ServiceMonitor {
       return;
     }
     Map<Finding, SortedSet<Integer>> found = findings.get();
-    found.keySet().removeIf(finding -> finding.kind() != Kind.NO_MASTER);
+    found.keySet().removeIf(finding -> finding.kind() != ProblemKind.NO_MASTER);
     Set<Integer> without = new HashSet<>();
     found.values().forEach(without::addAll);
     nextCheck = now + (without.isEmpty() ? QUIET_PERIOD_NANOS : PERIOD_NANOS);

@@ -62,7 +62,8 @@ public record Symptoms(
     } else {
       note.accept(Fault.NO_PROPOSER, cutToProposer(group, view, facts) != null);
       note.accept(Fault.REFUSES, view.haltReason() != null);
-      note.accept( // Rule S4.
+      // A founder does not know yet which features its cluster will have. Rule S4.
+      note.accept(
           Fault.NO_FORMAT, storage.directory().awaitsFormat() && view.founding().contains(self()));
       note.accept(Fault.NO_TIME, storage.allowsTime() && group.awaitsTime());
       note.accept(Fault.NO_VERSIONS, group.awaitsVersions());

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.controllers.health.FactReader;
 import io.github.skywalker.paxos.controllers.health.PeerGroups;
 import io.github.skywalker.paxos.group.Group;
@@ -14,19 +13,16 @@ import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts.Tenure;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.paxos.runtime.changes.ChangedGroups;
 import io.github.skywalker.paxos.runtime.changes.Subscription;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
-import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Labels;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,16 +31,11 @@ import org.jspecify.annotations.Nullable;
 /** The state of the nodes and replicas of the catalog, as heartbeats have told it. Thread: any. */
 public final class ClusterView {
   private final int self;
-  private final ChangedGroups changes;
+  private final NodeResources resources;
   private final Supplier<CatalogState> catalog;
   private final HostedGroups groups;
-  private final PeerGroups peers;
   private final FactReader facts;
   private final IntFunction<Map<String, String>> attributes;
-
-  private final Executor heartbeatLoop;
-  private final Labels labels;
-  private final NodeDirectory directory;
 
   public ClusterView(
       NodeResources resources,
@@ -53,16 +44,11 @@ public final class ClusterView {
       FactReader facts,
       IntFunction<Map<String, String>> attributes) {
     this.attributes = attributes;
-    this.changes = resources.changes();
+    this.resources = resources;
     this.self = resources.nodeId();
     this.catalog = catalog;
     this.groups = groups;
-    this.peers = facts.peers();
     this.facts = facts.withWitnesses(this::isWitness);
-    this.heartbeatLoop = resources.loops().ofHeartbeats();
-    this.labels = resources.labels();
-
-    this.directory = resources.storage().directory();
   }
 
   public int self() {
@@ -70,12 +56,12 @@ public final class ClusterView {
   }
 
   public Labels labels() {
-    return labels;
+    return resources.labels();
   }
 
   /** Returns this node for a sentence. */
   public String selfLabel() {
-    return labels.ofNode(self);
+    return labels().ofNode(self);
   }
 
   public CatalogState catalog() {
@@ -89,21 +75,17 @@ public final class ClusterView {
 
   /** Begins to describe the list of a controller that covers all groups of the catalog. */
   public Subscription subscribe(String name) {
-    return changes.subscribe(name).over(() -> catalog().groupIds());
+    return resources.changes().subscribe(name).over(() -> catalog().groupIds());
   }
 
-  public boolean isConnected(int node) {
-    return peers.isConnected(node);
+  /** Returns the reports of the other nodes, for questions about whole nodes. */
+  public PeerGroups peers() {
+    return facts.peers();
   }
 
   /** See {@link io.github.skywalker.api.ClusterControl#attributes}. */
   public Map<String, String> attributesOf(int node) {
     return attributes.apply(node);
-  }
-
-  /** Frees the reports of a node that the catalog has removed. */
-  public void forgetReports(int node) {
-    heartbeatLoop.execute(() -> peers.removed(node));
   }
 
   /** Whether a node is this one, or is connected and was heard from within the lease. */
@@ -120,16 +102,12 @@ public final class ClusterView {
   }
 
   public boolean isWitness(int node) {
-    return node == self ? directory.isWitness() : catalog().isWitness(node);
+    return node == self ? resources.storage().directory().isWitness() : catalog().isWitness(node);
   }
 
   /** Divides the members of a group, as the catalog lists them. */
   public MemberRoles rolesOf(CatalogGroup group) {
     return MemberRoles.of(group.getMembersList(), this::isWitness);
-  }
-
-  public MemberRoles rolesOf(Membership membership) {
-    return MemberRoles.of(membership, this::isWitness);
   }
 
   /** Whether a move leaves enough full replicas that vote now, and enough states. Rule W7. */
@@ -142,7 +120,7 @@ public final class ClusterView {
   public Optional<String> obstacle(CatalogGroup group, CatalogMove move) {
     Remainder remainder =
         facts(group, move).afterMove(Members.removedBy(move), Members.addedBy(move));
-    return remainder.obstacle(stepOf(move)).map(reason -> remainder.explain(reason, labels));
+    return remainder.obstacle(stepOf(move)).map(reason -> remainder.explain(reason, labels()));
   }
 
   /** A witness does not replace the state of a full member. */
@@ -183,40 +161,14 @@ public final class ClusterView {
     return stays && !isReplaced ? Tenure.LASTING : Tenure.UNTIL_STOP;
   }
 
-  /** Whether a node is ephemeral and down. */
-  public boolean hasVanished(int node) {
+  public boolean isEphemeral(int node) {
     CatalogNode row = catalog().node(node);
-    return row != null && row.getEphemeral() && !isUp(node);
+    return row != null && row.getEphemeral();
   }
 
-  /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */
-  public boolean hasFormat4() {
-    return directory.finalizedFormat() >= 4;
-  }
-
-  /** Like {@link #hasFormat4}. */
-  public boolean hasFormat5() {
-    return directory.finalizedFormat() >= 5;
-  }
-
-  /** Like {@link #hasFormat4}. */
-  public boolean hasFormat6() {
-    return directory.finalizedFormat() >= 6;
-  }
-
-  /** Like {@link #hasFormat4}. */
-  public boolean hasFormat7() {
-    return directory.finalizedFormat() >= 7;
-  }
-
-  /** Whether the catalog may get the commands and fields of format 8. */
-  public boolean hasFormat8() {
-    return directory.finalizedFormat() >= 8;
-  }
-
-  /** Whether the last heartbeat of a node has told that it closes. */
-  public boolean hasClosed(int node) {
-    return peers.hasClosed(node);
+  /** Whether all nodes know the commands and fields of the catalog that a format has added. */
+  public boolean hasFormat(int format) {
+    return resources.storage().directory().finalizedFormat() >= format;
   }
 
   /** Returns the last instance of the catalog that this node has executed. */
@@ -250,13 +202,14 @@ public final class ClusterView {
       long fetched = FetchProgress.bytesOf(parts.fetchProgress());
       return new MovePosition(fetched, parts.loading().isBusy(), learned, chosen);
     }
-    boolean isLoading = isUp(target) && peers.isLoading(target, row.getId());
-    return new MovePosition(peers.fetchedBytes(target, row.getId()), isLoading, learned, chosen);
+    boolean isLoading = isUp(target) && peers().isLoading(target, row.getId());
+    return new MovePosition(peers().fetchedBytes(target, row.getId()), isLoading, learned, chosen);
   }
 
-  /** Whether a majority of the members of a group votes. */
-  public boolean hasMajority(CatalogGroup group) {
-    return facts(group).hasMajority();
+  /** Whether a majority of the members of the catalog votes. */
+  public boolean hasCatalog() {
+    CatalogGroup row = catalog().group(Catalog.GROUP);
+    return row != null && facts(row).hasMajority();
   }
 
   /** Whether a majority of the members of a replica is up. */
@@ -272,7 +225,7 @@ public final class ClusterView {
     }
     // A new node does not know the present members of the catalog yet.
     List<Integer> candidates =
-        new ArrayList<>(group.getId() == Catalog.GROUP ? peers.nodes() : group.getMembersList());
+        new ArrayList<>(group.getId() == Catalog.GROUP ? peers().nodes() : group.getMembersList());
     candidates.add(group.getMove().getTo());
     return candidates.stream()
         .map(node -> replica(node, group.getId()))

@@ -26,7 +26,8 @@ public record FactsInCatalog(ClusterView view) implements CatalogFacts {
   @Override
   public boolean hasLostState(int node, boolean isMember) {
     CatalogNode row = view.catalog().node(node);
-    return row != null && (row.getState() == CatalogNode.State.LOST || view.hasVanished(node));
+    return row != null
+        && (row.getState() == CatalogNode.State.LOST || (row.getEphemeral() && !view.isUp(node)));
   }
 
   @Override
@@ -38,7 +39,7 @@ public record FactsInCatalog(ClusterView view) implements CatalogFacts {
 
   @Override
   public boolean knowsVersions(int group) {
-    return view.hasFormat5() && view.catalog().group(group) != null;
+    return view.hasFormat(5) && view.catalog().group(group) != null;
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class GroupCreation {
       ClusterView view, String name, Purpose purpose, String type, int replicas, int limit) {
     boolean isLikeShard = Shard.ofGroup(name).isPresent();
     boolean isSingle = isLikeShard && purpose == Purpose.SINGLE;
-    if (!view.hasFormat7() && isLikeShard && !isSingle && view.catalog().group(name) == null) {
+    if (!view.hasFormat(7) && isLikeShard && !isSingle && view.catalog().group(name) == null) {
       throw new NodeException(Status.CONFLICT, ShardLookup.NEEDS_FORMAT);
     }
     CreateGroup.Builder create =
@@ -33,9 +33,9 @@ public final class GroupCreation {
             .setType(type)
             .setReplicas(checkReplicas(replicas))
             .setLimit(limit)
-            .setKnowsShards(view.hasFormat7() && !isSingle)
-            .setPurpose(isLikeShard && view.hasFormat8() ? purpose : Purpose.UNSTATED)
-            .setNeedsRoom(view.hasFormat6());
+            .setKnowsShards(view.hasFormat(7) && !isSingle)
+            .setPurpose(isLikeShard && view.hasFormat(8) ? purpose : Purpose.UNSTATED)
+            .setNeedsRoom(view.hasFormat(6));
     view.catalog()
         .nodes()
         .map(node -> node.getMember().getNode())

@@ -183,7 +183,7 @@ final class Courier {
                         .setUpTo(sent.getAnswered())
                         .build());
     int version = requiredVersion(sent, 0);
-    if (version > 0 && !view.hasFormat5()) { // An older target would ignore the version.
+    if (version > 0 && !view.hasFormat(5)) { // An older target would ignore the version.
       return CompletableFuture.failedFuture(
           new NodeException(
               Status.UNAVAILABLE,
@@ -239,7 +239,7 @@ final class Courier {
   private CompletableFuture<Void> unbind(int deleted) {
     FeedStep.Bind.Builder change = FeedStep.Bind.newBuilder().setFrom(deleted);
     Master master = group.view().master().orElse(null);
-    if (!view.hasFormat5() || master == null || master.member().nodeId() != view.self()) {
+    if (!view.hasFormat(5) || master == null || master.member().nodeId() != view.self()) {
       return bind(change);
     }
     return bind(

@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.managed.moves;
 
-import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.placement.FailedMembers;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.proto.CatalogGroup;
@@ -17,10 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +40,6 @@ public final class FailedReplicas {
   private final long periodNanos;
   private final WorkList lackingVotes;
 
-  /** The nodes that were up at the last look. */
-  private Set<Integer> up = Set.of();
-
   private Map<Replica, Long> failingSince = Map.of();
   private List<ReplicaFailure> changes = List.of();
   private @Nullable Long lookedAt;
@@ -53,7 +48,10 @@ public final class FailedReplicas {
     this.view = view;
     this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
     this.periodNanos = options.lease().toNanos() / 2;
-    this.lackingVotes = view.subscribe("failed replicas").list(this::lacksVote);
+    this.lackingVotes =
+        view.subscribe("failed replicas")
+            .dependingOn(() -> view.runningNodes().map(node -> node.getMember().getNode()).toList())
+            .list(this::lacksVote);
   }
 
   void clear() {
@@ -66,12 +64,11 @@ public final class FailedReplicas {
    * changed.
    */
   boolean check(long now) {
-    if (view.hasFormat4() && (lookedAt == null || now - lookedAt >= periodNanos)) {
+    if (view.hasFormat(4) && (lookedAt == null || now - lookedAt >= periodNanos)) {
       lookedAt = now;
       Map<Replica, Long> before = failingSince;
       failingSince = new HashMap<>();
       changes = new ArrayList<>();
-      noteRunningNodes();
       lackingVotes.nextRound().stream()
           .map(id -> view.catalog().group(id))
           .filter(Objects::nonNull)
@@ -81,24 +78,17 @@ public final class FailedReplicas {
     return !changes.isEmpty();
   }
 
-  private void noteRunningNodes() {
-    Set<Integer> before = up;
-    up =
-        view.catalog().allNodes().stream()
-            .map(node -> node.getMember().getNode())
-            .filter(view::isUp)
-            .collect(Collectors.toSet());
-    if (!before.containsAll(up)) {
-      lackingVotes.allChanged();
-    }
-  }
-
   /** Whether a member or the target of a move is up, and does not vote. */
   private boolean lacksVote(int id) {
     CatalogGroup row = view.catalog().group(id);
-    return row != null
-        && Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
-            .anyMatch(node -> up.contains(node) && !view.replica(node, id).votes());
+    return row != null && !withoutVote(row).isEmpty();
+  }
+
+  private List<ReplicaFacts> withoutVote(CatalogGroup row) {
+    return Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
+        .map(node -> view.replica(node, row.getId()))
+        .filter(each -> each.isUp() && !each.votes())
+        .toList();
   }
 
   /** Returns the changes that {@link #check} has found, once. */
@@ -109,8 +99,9 @@ public final class FailedReplicas {
   }
 
   private void findFailed(CatalogGroup row, Map<Replica, Long> before, long now) {
-    for (int node : Iterables.concat(row.getMembersList(), List.of(row.getMove().getTo()))) {
-      if (node != 0 && fails(row, node)) {
+    for (ReplicaFacts each : withoutVote(row)) {
+      int node = each.node();
+      if (fails(row, view.facts(row), each)) {
         Replica replica = new Replica(row.getId(), node);
         long since = before.getOrDefault(replica, now);
         failingSince.put(replica, since);
@@ -122,13 +113,12 @@ public final class FailedReplicas {
   }
 
   /** Without a majority, the fault is one of the group, and no member can be replaced. */
-  private boolean fails(CatalogGroup row, int node) {
-    ReplicaFacts replica = view.replica(node, row.getId());
-    if (replica.votes() || !replica.isUp() || !view.hasMajority(row)) {
+  private static boolean fails(CatalogGroup row, GroupFacts group, ReplicaFacts replica) {
+    if (!group.hasMajority()) {
       return false;
     }
     // The target of another move that cannot open the group is left to Rule G8.
-    return row.getMembersList().contains(node)
+    return row.getMembersList().contains(replica.node())
         || replica.hasEnded()
         || (row.getFailedList().contains(row.getMove().getFrom()) && !replica.isReported());
   }

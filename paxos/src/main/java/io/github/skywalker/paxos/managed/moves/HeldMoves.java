@@ -2,12 +2,14 @@ package io.github.skywalker.paxos.managed.moves;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
+import io.github.skywalker.paxos.protocol.life.Remainder.Reason;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.proto.CatalogGroup;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Watches the groups whose moves depend on the condition of their states, and reports those that
@@ -31,10 +35,8 @@ final class HeldMoves {
       "all members of the group are down, and are not expected to return. Start their nodes,"
           + " restore a backup, or delete the group";
 
-  private record Replica(int node, int group) {}
-
   private final ClusterView view;
-  private final Map<Replica, StateCondition> watched = new HashMap<>();
+  private final Map<CatalogGroup, List<StateCondition>> watched = new HashMap<>();
   private volatile Map<Integer, String> warnings = Map.of();
 
   HeldMoves(ClusterView view) {
@@ -49,10 +51,13 @@ final class HeldMoves {
   /** Whether a watched state has another condition than at the last {@link #update}. */
   boolean haveChanged() {
     return watched.entrySet().stream()
-        .anyMatch(
-            each ->
-                view.replica(each.getKey().node, each.getKey().group).copy().condition()
-                    != each.getValue());
+        .anyMatch(each -> !conditions(each.getKey()).equals(each.getValue()));
+  }
+
+  private List<StateCondition> conditions(CatalogGroup group) {
+    return Stream.concat(group.getMembersList().stream(), Stream.of(group.getMove().getTo()))
+        .map(node -> view.replica(node, group.getId()).copy().condition())
+        .toList();
   }
 
   /**
@@ -66,16 +71,11 @@ final class HeldMoves {
     for (CatalogGroup group : groups) {
       GroupFacts facts = view.facts(group);
       List<Copy> members = facts.copies();
-      int lost = facts.nodes(each -> leaving.contains(each.node()) && !each.isUp()).size();
-      if (Majority.isLostWithout(lost, members.size()) && group.getId() != Catalog.GROUP) {
-        found.put(group.getId(), lost < members.size() ? NO_MAJORITY : NO_REPLICA);
+      Predicate<ReplicaFacts> remains = each -> each.isUp() || !leaving.contains(each.node());
+      if (!facts.most(remains) && group.getId() != Catalog.GROUP) {
+        found.put(group.getId(), facts.has(remains) ? NO_MAJORITY : NO_REPLICA);
       } else if (group.hasMove() || members.stream().anyMatch(Copy::isImpaired)) {
-        members.forEach(
-            copy -> watched.put(new Replica(copy.node(), group.getId()), copy.condition()));
-        int target = group.getMove().getTo();
-        watched.put(
-            new Replica(target, group.getId()),
-            view.replica(target, group.getId()).copy().condition());
+        watched.put(group, conditions(group));
         whyHeld(group, members, leaving).ifPresent(why -> found.put(group.getId(), why));
       }
     }
@@ -88,29 +88,26 @@ final class HeldMoves {
     }
     boolean shrinks = group.getId() != Catalog.GROUP && members.size() > group.getReplicas();
     List<Copy> anyTarget = shrinks ? List.of() : List.of(new Copy(0, true, StateCondition.INTACT));
-    List<Optional<String>> obstacles =
-        members.stream()
-            .sorted(Comparator.comparing(Copy::isIntact))
-            .map(Copy::node)
-            .filter(
-                node -> shrinks || leaving.contains(node) || group.getFailedList().contains(node))
-            .map(
-                node ->
-                    Remainder.ofPlan(members, List.of(node), anyTarget)
-                        .obstacle(Remainder.Step.ofMove(view.drainsItself(node), !shrinks))
-                        .map(
-                            reason ->
-                                Remainder.ofPlan(members, List.of(node), List.of())
-                                    .explain(reason, view.labels()))
-                        .map(
-                            why ->
-                                String.format(
-                                    "the replica on node %s stays, because %s",
-                                    view.labels().ofNode(node), why)))
-            .toList();
-    return shrinks && obstacles.contains(Optional.<String>empty())
-        ? Optional.empty()
-        : obstacles.stream().flatMap(Optional::stream).findFirst();
+    List<String> obstacles = new ArrayList<>();
+    for (Copy member : members.stream().sorted(Comparator.comparing(Copy::isIntact)).toList()) {
+      int node = member.node();
+      if (shrinks || leaving.contains(node) || group.getFailedList().contains(node)) {
+        Remainder.Step step = Remainder.Step.ofMove(view.drainsItself(node), !shrinks);
+        Optional<Reason> reason =
+            Remainder.ofPlan(members, List.of(node), anyTarget).obstacle(step);
+        if (reason.isPresent()) {
+          obstacles.add(explain(reason.get(), members, node));
+        } else if (shrinks) {
+          return Optional.empty(); // The group can give up this member instead.
+        }
+      }
+    }
+    return obstacles.stream().findFirst();
+  }
+
+  private String explain(Reason reason, List<Copy> members, int node) {
+    String why = Remainder.ofPlan(members, List.of(node), List.of()).explain(reason, view.labels());
+    return "the replica on node " + view.labels().ofNode(node) + " stays, because " + why;
   }
 
   /** Returns why each group keeps a member that should leave, by group id. Thread: any. */

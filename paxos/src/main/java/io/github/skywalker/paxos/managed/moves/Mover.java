@@ -16,8 +16,8 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
@@ -32,12 +32,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the moves of the groups that this node leads, and reports their memberships to the
- * catalog. Rules G1, G2, G26, W7.
+ * catalog. A member leaves only after its successor has caught up. Rules G1, G2, G26, W7.
  *
  * <p>Thread: management loop.
  */
@@ -117,7 +118,7 @@ public final class Mover {
       if (goal != null && needsSurvey(goal, row.getMove())) {
         survey(goal, group);
       } else {
-        change(row.getMove(), group, membership);
+        change(row, group, membership);
       }
     }
   }
@@ -137,11 +138,15 @@ public final class Mover {
    * restart, no replica may know them to be chosen until the next master has recovered them.
    */
   private boolean hasMasterEntry(CatalogMove move, GroupView leader) {
-    long entry = leader.master().map(Master::version).orElse(0L);
-    return move.getTo() == 0
-        || IntStream.of(move.getTo(), move.getSecond())
-            .allMatch(
-                node -> node == 0 || view.replica(node, move.getGroup()).chosenUpTo() >= entry);
+    return learnedByTargets(move) >= leader.master().map(Master::version).orElse(0L);
+  }
+
+  private Stream<ReplicaFacts> targets(CatalogMove move) {
+    return Members.addedBy(move).stream().map(node -> view.replica(node, move.getGroup()));
+  }
+
+  private long learnedByTargets(CatalogMove move) {
+    return targets(move).mapToLong(ReplicaFacts::chosenUpTo).min().orElse(Long.MAX_VALUE);
   }
 
   private boolean needsSurvey(Goal goal, CatalogMove move) {
@@ -149,9 +154,9 @@ public final class Mover {
         && !goal.isExecuted
         && move.getGroup() != Catalog.GROUP
         && !view.isWitness(move.getTo())
-        && !view.drainsItself(move.getFrom()) // Rule G26.
-        && !view.hasVanished(move.getFrom())
-        && view.hasFormat4();
+        && !view.drainsItself(move.getFrom()) // Its disk is about to end. Rule G26.
+        && (view.isUp(move.getFrom()) || !view.isEphemeral(move.getFrom()))
+        && view.hasFormat(4);
   }
 
   /** Asks the target for its machines: it learns and votes even if they fail. Rule G2. */
@@ -194,25 +199,20 @@ public final class Mover {
       goal = new Goal(move, chosen, group.applier().appliedUpTo(), now);
       goals.put(move.getGroup(), goal);
     }
-    ReplicaFacts target = view.replica(move.getTo(), move.getGroup());
-    if (move.getSecond() != 0) {
-      ReplicaFacts second = view.replica(move.getSecond(), move.getGroup());
-      target =
-          !second.votes() || (target.votes() && second.chosenUpTo() < target.chosenUpTo())
-              ? second
-              : target;
-    }
-    if (target.votes() && target.chosenUpTo() >= goal.instance) {
-      goal.reachedOneOf = target.chosenUpTo() >= chosen ? now : goal.setAt;
+    boolean vote = targets(move).allMatch(ReplicaFacts::votes);
+    long learned = learnedByTargets(move);
+    if (vote && learned >= goal.instance) {
+      goal.reachedOneOf = learned >= chosen ? now : goal.setAt;
       goal.instance = chosen;
       goal.setAt = now;
     }
-    return target.votes() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
+    return vote && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
   }
 
-  private void change(CatalogMove move, Group group, Membership membership) {
+  private void change(CatalogGroup row, Group group, Membership membership) {
+    CatalogMove move = row.getMove();
     boolean leaves = move.getFrom() == view.self() || move.getSecond() == view.self();
-    if (leaves && membership.members().size() > 1 && !isOnlyCandidate(group, membership)) {
+    if (leaves && membership.members().size() > 1 && !isOnlyCandidate(view.facts(row))) {
       // A hand-over is faster than the election after the removal of a master.
       tasks.run(
           group.id(),
@@ -268,22 +268,18 @@ public final class Mover {
    * Whether no other member would stay master. One that waits hands back to a member that executes
    * (Rule H6), and a witness never leads.
    */
-  private boolean isOnlyCandidate(Group group, Membership membership) {
-    MemberRoles roles = view.rolesOf(membership);
-    if (view.drainsItself(view.self())) {
-      return roles.fullExcept(view.self()).stream()
-          .noneMatch(node -> view.replica(node, group.id()).works());
-    }
-    return roles.hasWitness()
-        && roles.fullExcept(view.self()).stream()
-            .noneMatch(node -> view.replica(node, group.id()).votes());
+  private boolean isOnlyCandidate(GroupFacts group) {
+    Predicate<ReplicaFacts> isOther = each -> each.node() != view.self() && !each.isWitness();
+    return view.drainsItself(view.self())
+        ? !group.has(isOther.and(ReplicaFacts::works))
+        : group.has(ReplicaFacts::isWitness) && !group.has(isOther.and(ReplicaFacts::votes));
   }
 
   /** Returns 0 if any other member will do. */
   private int successor(CatalogMove move, Membership membership) {
-    return view.rolesOf(membership).full().stream()
+    return Members.idsOf(membership).stream()
         .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
-        .filter(node -> view.replica(node, move.getGroup()).votes())
+        .filter(node -> !view.isWitness(node) && view.replica(node, move.getGroup()).votes())
         .findFirst()
         .orElse(0);
   }

@@ -130,7 +130,7 @@ public final class Outages {
   private boolean isExplained(CatalogNode node) {
     return node.getEphemeral()
         || node.getDeparture() == Departure.STOPPED
-        || view.hasClosed(node.getMember().getNode());
+        || view.peers().hasClosed(node.getMember().getNode());
   }
 
   /**
@@ -215,7 +215,7 @@ public final class Outages {
     List<Placement.Site> staying = new ArrayList<>(sites);
     staying.removeIf(site -> !site.isActive());
     for (Placement.Site site :
-        view.hasFormat6() ? List.copyOf(staying) : List.<Placement.Site>of()) {
+        view.hasFormat(6) ? List.copyOf(staying) : List.<Placement.Site>of()) {
       CatalogNode node = view.catalog().node(site.id());
       Outage outage = outages.get(site.id());
       if (node == null || outage == null || !isExplained(node)) {

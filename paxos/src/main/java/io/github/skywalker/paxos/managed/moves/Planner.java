@@ -252,7 +252,7 @@ public final class Planner {
               || versions.isTooOld(group.getMove().getTo(), group)
               || hasUselessTarget(group, siteOf)
               || !view.allows(group, group.getMove())
-              || !view.hasMajority(group))) {
+              || !view.facts(group).hasMajority())) {
         plan.addCancelled(group.getMove());
       }
     }
@@ -269,7 +269,7 @@ public final class Planner {
       next.displaced().stream().limit(MAX_MOVES).forEach(plan::addCancelled);
       next.started().stream()
           .limit(MAX_MOVES)
-          .map(move -> view.hasFormat4() ? move : move.toBuilder().clearSecond().build())
+          .map(move -> view.hasFormat(4) ? move : move.toBuilder().clearSecond().build())
           .forEach(plan::addStarted);
     }
     for (Placement.Site site : sites) {
@@ -366,7 +366,7 @@ public final class Planner {
   }
 
   private boolean canChange(CatalogGroup group) {
-    boolean hasMajority = view.hasMajority(group);
+    boolean hasMajority = view.facts(group).hasMajority();
     if (!hasMajority) {
       lackingVotes.add(group.getId());
     }

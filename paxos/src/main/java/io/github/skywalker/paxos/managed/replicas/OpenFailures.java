@@ -95,15 +95,12 @@ public final class OpenFailures {
    */
   void forgetSettled() {
     failedMachines.keySet().removeIf(this::worksHere);
-    CatalogState state = view.catalog();
-    reasons
-        .keySet()
-        .removeIf(
-            id -> {
-              CatalogGroup row = state.group(id);
-              return row == null
-                  || (!CatalogState.holds(row, view.self()) && !failsRepeatedly(row.getType()));
-            });
+    reasons.keySet().removeIf(id -> isSettled(view.catalog().group(id)));
+  }
+
+  private boolean isSettled(@Nullable CatalogGroup row) {
+    return row == null
+        || (!CatalogState.holds(row, view.self()) && !failsRepeatedly(row.getType()));
   }
 
   public boolean isEmpty() {
@@ -133,16 +130,10 @@ public final class OpenFailures {
   private boolean worksHere(String type) {
     CatalogState state = view.catalog();
     return state.own().stream()
-        .anyMatch(
-            id -> {
-              CatalogGroup row = state.group(id);
-              Group group = view.local(id);
-              return row != null
-                  && group != null
-                  && row.getType().equals(type)
-                  && row.getMembersList().contains(view.self())
-                  && group.life().view().stopReason() == null;
-            });
+        .flatMap(id -> Stream.ofNullable(state.group(id)))
+        .filter(row -> row.getType().equals(type) && row.getMembersList().contains(view.self()))
+        .map(row -> view.local(row.getId()))
+        .anyMatch(group -> group != null && group.life().view().stopReason() == null);
   }
 
   private @Nullable Unopened judge(int id, String reason, Map<String, Boolean> worksElsewhere) {
@@ -178,12 +169,9 @@ public final class OpenFailures {
 
   /** Whether another node has a replica of a type that is not known to have stopped. */
   private boolean mayWorkElsewhere(String type) {
-    return view.catalog().groups().stream()
-        .filter(row -> row.getId() != Catalog.GROUP && row.getType().equals(type))
-        .map(view::facts)
-        .anyMatch(
-            facts ->
-                facts.has(
-                    each -> each.node() != view.self() && !each.isWitness() && !each.hasStopped()));
+    return view.catalog()
+        .groupsOf(type)
+        .flatMap(row -> view.facts(row).members().stream())
+        .anyMatch(each -> each.node() != view.self() && !each.isWitness() && !each.hasStopped());
   }
 }

@@ -51,7 +51,7 @@ final class ClientCreations {
               + type
               + "\". Set ManagedOptions.clientsMayCreate on all nodes");
     }
-    if (!view.hasFormat4()) { // Older nodes would ignore the limit.
+    if (!view.hasFormat(4)) { // Older nodes would ignore the limit.
       throw new IllegalArgumentException(
           "clients create groups only in format 4. Upgrade all nodes, and finalize the upgrade");
     }

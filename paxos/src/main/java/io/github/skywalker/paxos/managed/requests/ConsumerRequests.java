@@ -46,7 +46,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
    */
   CompletableFuture<FeedAnswer> change(Requester from, ConsumerChange change, Group catalog) {
     String name = Catalog.checkName("the name of a consumer", change.getConsumer());
-    if (!view.hasFormat5()) {
+    if (!view.hasFormat(5)) {
       return CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance());
     } else if (!change.hasJoin()) {
       return propose(change, catalog)
@@ -111,7 +111,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
 
   /** Serves any call to a feed, except a query. */
   CompletableFuture<FeedAnswer> serve(FeedCall call, CatalogGroup row, Group group) {
-    if (call.getOwner() != 0 && !view.hasFormat8()) {
+    if (call.getOwner() != 0 && !view.hasFormat(8)) {
       return serveChecked(call.toBuilder().clearOwner().build(), row, group);
     }
     return call.getOwner() != 0 && call.hasRemove()
@@ -121,7 +121,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   }
 
   private CompletableFuture<FeedAnswer> serveChecked(FeedCall call, CatalogGroup row, Group group) {
-    if (!view.hasFormat5()) {
+    if (!view.hasFormat(5)) {
       return GroupCalls.serve(group, call, 0);
     }
     long history = consumers().historyOf(row);

@@ -214,7 +214,7 @@ public final class FeedRequests implements WatchedGroups {
               + counts
               + ". Use another name");
     }
-    return counts.isEmpty() && !view.hasFormat7()
+    return counts.isEmpty() && !view.hasFormat(7)
         ? FeedAnswer.getDefaultInstance()
         : FeedAnswer.newBuilder().setShards(counts.isEmpty() ? 0 : counts.get(0)).build();
   }

@@ -38,7 +38,7 @@ record MessageRequests(ClusterView view) {
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalArgumentException("the call cannot be parsed", malformed);
     }
-    if (call.hasDeliver() && !view.hasFormat4()) {
+    if (call.hasDeliver() && !view.hasFormat(4)) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
     }

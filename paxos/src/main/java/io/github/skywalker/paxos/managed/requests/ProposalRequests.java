@@ -63,7 +63,7 @@ record ProposalRequests(
       int machine = request.how().machineId().orElse(0);
       SessionStep first =
           new SessionStep(request.session(), request.sequence(), request.answeredUpTo(), machine);
-      if (!view.hasFormat4()
+      if (!view.hasFormat(4)
           || !SessionRequest.allowsRun(request.how())
           || !group.proposals().proposeRun(first, request.values(), answer)) {
         return false;
@@ -92,7 +92,7 @@ record ProposalRequests(
         request.how().requiredVersion() == 0
             ? null
             : group.versions().lastingRefusal(request.how());
-    boolean lacksFormat = CallerRefusals.concern(request.how()) && !view.hasFormat8();
+    boolean lacksFormat = CallerRefusals.concern(request.how()) && !view.hasFormat(8);
     if (lacksFormat) {
       notReached = CallerRefusals.OLD_FORMAT.detail();
     }

@@ -90,7 +90,7 @@ final class RequestRelay {
       server.received(new OwnClient(client, node), requests);
     } else if (Runs.isOfQueries(requests.get(0))
         && Runs.isRun(requests.get(0))
-        && !view.hasFormat8()) {
+        && !view.hasFormat(8)) {
       received(client, Runs.divide(requests.get(0))); // The other node may have version 0.7.0.
     } else {
       Batches.split(requests, part -> send(client, node, part));
@@ -162,7 +162,7 @@ final class RequestRelay {
 
   /** A node that is only silent may still send outputs that no other node has kept. Rule E15. */
   private boolean reaches(int node) {
-    return view.catalog().node(node) != null && view.isConnected(node);
+    return view.catalog().node(node) != null && view.peers().isConnected(node);
   }
 
   private String notConnected(int node) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.protocol.life;
 
+import io.github.skywalker.api.NodeReport.ProblemKind;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -7,42 +8,29 @@ import org.jspecify.annotations.Nullable;
 public final class Readiness {
   private Readiness() {}
 
-  /** The kinds of faults. */
-  public enum Kind {
-    /** The replica waits at a command, or needs a restart of the node. */
-    STUCK,
-    /** The replica replaces its state, and needs no operator. */
-    REBUILDS,
-    /** The group has no master, or this node is not connected to it. */
-    NO_MASTER,
-    /** The group has a master, but this node refuses proposals, for example on a full disk. */
-    REFUSES,
-    /** The machines of this node lag behind the group. */
-    LAGS,
-    /** Another node holds a different chosen value, and the members have not settled that. */
-    DISAGREES
-  }
-
   /** The reasons why a node does not serve a group. The first one that applies is reported. */
   public enum Fault {
-    HALTED(Kind.STUCK),
-    REBUILDS(Kind.REBUILDS),
-    DISAGREES(Kind.DISAGREES),
-    WITNESS_REFUSES(Kind.REFUSES),
-    NO_MASTER(Kind.NO_MASTER),
-    NO_PROPOSER(Kind.NO_MASTER),
-    REFUSES(Kind.REFUSES),
-    NO_FORMAT(Kind.REFUSES),
-    NO_TIME(Kind.REFUSES),
-    NO_VERSIONS(Kind.LAGS),
-    NO_FULL_MEMBER(Kind.NO_MASTER),
-    LAGS(Kind.LAGS),
+    /** The replica waits at a command, or needs a restart of the node. */
+    HALTED(ProblemKind.HALTED),
+    /** The replica replaces its state, and needs no operator. */
+    REBUILDS(ProblemKind.HALTED),
+    /** Another node holds a different chosen value, and the members have not settled that. */
+    DISAGREES(ProblemKind.DISPUTED),
+    WITNESS_REFUSES(ProblemKind.REFUSES),
+    NO_MASTER(ProblemKind.NO_MASTER),
+    NO_PROPOSER(ProblemKind.NO_MASTER),
+    REFUSES(ProblemKind.REFUSES),
+    NO_FORMAT(ProblemKind.REFUSES),
+    NO_TIME(ProblemKind.REFUSES),
+    NO_VERSIONS(ProblemKind.LAGS),
+    NO_FULL_MEMBER(ProblemKind.NO_MASTER),
+    LAGS(ProblemKind.LAGS),
     /** See {@link GroupFacts#misses}. */
-    MISSED(Kind.REFUSES);
+    MISSED(ProblemKind.REFUSES);
 
-    public final Kind kind;
+    public final ProblemKind kind;
 
-    Fault(Kind kind) {
+    Fault(ProblemKind kind) {
       this.kind = kind;
     }
   }
@@ -77,17 +65,17 @@ public final class Readiness {
     return new Verdict(
         fault,
         fault == null
-            || isExpected(group, fault.kind, grace)
+            || isExpected(group, fault, grace)
             || (!isMissed && isShared(group, node, fault.kind)));
   }
 
-  private static boolean isExpected(GroupFacts group, Kind kind, Grace grace) {
+  private static boolean isExpected(GroupFacts group, Fault fault, Grace grace) {
     boolean hearsMajority = group.members().isEmpty() || group.most(ReplicaFacts::isUp);
     return switch (grace) {
       case NONE -> false;
-      case FAILED_COMMAND -> kind == Kind.STUCK;
+      case FAILED_COMMAND -> fault == Fault.HALTED;
       case NEW_GROUP ->
-          hearsMajority && (kind == Kind.NO_MASTER || kind == Kind.REFUSES || kind == Kind.LAGS);
+          hearsMajority && fault.kind != ProblemKind.HALTED && fault != Fault.DISAGREES;
       case IMPORT -> hearsMajority;
     };
   }
@@ -96,12 +84,12 @@ public final class Readiness {
    * One broken group must not take all nodes out of service. And an orchestrator must be able to
    * roll out the release that corrects it.
    */
-  private static boolean isShared(GroupFacts group, int node, Kind kind) {
+  private static boolean isShared(GroupFacts group, int node, ProblemKind kind) {
     return switch (kind) {
-      case STUCK, REBUILDS -> group.isBroken(node);
+      case HALTED -> group.isBroken(node);
       case NO_MASTER -> group.isBlocked(node);
       case LAGS -> group.on(node).hasStopped() && group.isBroken(node);
-      case REFUSES, DISAGREES -> false;
+      case REFUSES, DISPUTED, OTHER -> false;
     };
   }
 }

@@ -3,8 +3,8 @@ package io.github.skywalker.paxos.controllers.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.LogLines;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class ServiceMonitorTest {
 
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-  private static final Finding NO_MAJORITY = new Finding(Kind.NO_MASTER, "no majority");
+  private static final Finding NO_MAJORITY = new Finding(ProblemKind.NO_MASTER, "no majority");
 
   private final Map<Finding, SortedSet<Integer>> findings =
       new TreeMap<>(Comparator.comparing(Finding::reason));
@@ -100,8 +100,8 @@ final class ServiceMonitorTest {
   @Test
   void otherProblemsAreNoLackOfAMaster() {
     try (LogLines log = new LogLines(ServiceMonitor.class)) {
-      findings.put(new Finding(Kind.LAGS, "lags"), new TreeSet<>(List.of(1)));
-      findings.put(new Finding(Kind.STUCK, "halted"), new TreeSet<>(List.of(2)));
+      findings.put(new Finding(ProblemKind.LAGS, "lags"), new TreeSet<>(List.of(1)));
+      findings.put(new Finding(ProblemKind.HALTED, "halted"), new TreeSet<>(List.of(2)));
       pass(100);
       assertEquals(List.of(), log.texts());
     }

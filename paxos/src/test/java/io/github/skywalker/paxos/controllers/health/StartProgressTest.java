@@ -2,8 +2,8 @@ package io.github.skywalker.paxos.controllers.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.paxos.controllers.health.HealthCheck.Finding;
-import io.github.skywalker.paxos.protocol.life.Readiness.Kind;
 import io.github.skywalker.util.LogLines;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,10 @@ final class StartProgressTest {
   private long now;
   private final StartProgress progress =
       new StartProgress(
-          () -> lagging.isEmpty() ? Map.of() : Map.of(new Finding(Kind.NO_MASTER, "lags"), lagging),
+          () ->
+              lagging.isEmpty()
+                  ? Map.of()
+                  : Map.of(new Finding(ProblemKind.NO_MASTER, "lags"), lagging),
           () -> 10,
           () -> now);
 
