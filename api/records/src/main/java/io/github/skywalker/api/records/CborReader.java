@@ -18,19 +18,43 @@ import java.util.Arrays;
 
 /**
  * Reads one value of a {@link CborWriter}. It also accepts some other forms of that value, so
- * compare the bytes afterwards. Its methods throw {@link Mismatch}. Thread: one.
+ * compare the bytes afterwards, unless it {@link #isExact}. Its methods throw {@link Mismatch}. Thread: one.
  */
 final class CborReader {
+  /** Stands for malformed bytes in a decoded text. */
+  private static final int REPLACEMENT = 0xFFFD;
+
   private final Limits limits = new Limits();
   private final byte[] bytes;
   private final int end;
   private int position;
+  private boolean isInDoubt;
+  private int arrays;
 
   CborReader(byte[] bytes, int start, int end) {
     Limits.checkBytes(end - start);
     this.bytes = bytes;
     this.position = start;
     this.end = end;
+  }
+
+  /** Notes that the value may have other bytes than those that were read. */
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  boolean isInDoubt() {
+    return isInDoubt;
+  }
+
+  /** Returns whether a writer is known to give the value exactly the bytes of this reader. */
+  boolean isExact() {
+    return !isInDoubt && position == end;
+  }
+
+  /** Returns the number of calls of {@link #bytes}, whose results a constructor could change. */
+  int arrays() {
+    return arrays;
   }
 
   /** Returns the kind of the next item. */
@@ -84,19 +108,24 @@ final class CborReader {
   double real() {
     expect(first() == DOUBLE, Kind.REAL);
     position++;
-    return Double.longBitsToDouble(fixed(Long.BYTES));
+    double value = Double.longBitsToDouble(fixed(Long.BYTES));
+    isInDoubt |= Double.isNaN(value);
+    return value;
   }
 
   byte[] bytes() {
     int length = length(BYTES, Kind.BYTES);
     position += length;
+    arrays++;
     return Arrays.copyOfRange(bytes, position - length, position);
   }
 
   String text() {
     int length = length(TEXT, Kind.TEXT);
     position += length;
-    return new String(bytes, position - length, length, UTF_8);
+    String text = new String(bytes, position - length, length, UTF_8);
+    isInDoubt |= text.indexOf(REPLACEMENT) >= 0;
+    return text;
   }
 
   /** Skips the next item if it is this text in ASCII, and returns whether it has done so. */
@@ -167,6 +196,7 @@ final class CborReader {
     if (number < 0) {
       throw unsupported();
     }
+    isInDoubt |= number < (length == 1 ? ONE_BYTE_FOLLOWS : 1L << (Byte.SIZE * length / 2));
     return number;
   }
 

@@ -90,6 +90,8 @@ final class Containers {
       in.end();
       if (elements.length == 0) {
         return empty();
+      } else if (isSet) {
+        doubtUnlessAscending(elements, in);
       }
       return isSet
           ? Collections.unmodifiableSet(new DecodedMap(element, elements, elements).keySet())
@@ -154,6 +156,7 @@ final class Containers {
         in.end();
       }
       in.end();
+      doubtUnlessAscending(keys, in);
       return size == 0 ? empty() : Collections.unmodifiableMap(new DecodedMap(key, keys, values));
     }
 
@@ -175,6 +178,19 @@ final class Containers {
     @Override
     public List<Part> parts() {
       return List.of(new Part("key", 0, 0, key), new Part("value", 0, 1, content));
+    }
+  }
+
+  /** Only a writer knows the order of keys that are not their own {@link Items}. */
+  private static void doubtUnlessAscending(@Nullable Object[] keys, CborReader in) {
+    for (int i = 1; i < keys.length; i++) {
+      boolean ascends =
+          (keys[i - 1] instanceof String a && keys[i] instanceof String b && a.compareTo(b) < 0)
+              || (keys[i - 1] instanceof Long c && keys[i] instanceof Long d && c < d);
+      if (!ascends) {
+        in.doubt();
+        return;
+      }
     }
   }
 

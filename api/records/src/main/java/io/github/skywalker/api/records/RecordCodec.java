@@ -148,10 +148,10 @@ public final class RecordCodec<T> implements Codec<T> {
   @Override
   @SuppressWarnings({"unchecked", "NullAway"}) // The shape is that of T, and only Void is null.
   public T decode(byte[] bytes) throws IOException {
-    try (CborWriter again = new CborWriter()) {
-      Object value = shape.read(new CborReader(bytes, 0, bytes.length));
-      again.write(shape, value);
-      if (!again.hasWritten(bytes)) {
+    try {
+      CborReader in = new CborReader(bytes, 0, bytes.length);
+      Object value = shape.read(in);
+      if (!in.isExact() && !hasBytes(value, bytes)) {
         throw new Mismatch(
             "the decoded value has other bytes. They were not written by this codec, or the"
                 + " constructor of a record changes a stored value");
@@ -159,6 +159,13 @@ public final class RecordCodec<T> implements Codec<T> {
       return (T) value;
     } catch (Mismatch mismatch) {
       throw new IOException("Cannot decode " + mismatch.describe(name), mismatch.getCause());
+    }
+  }
+
+  private boolean hasBytes(@Nullable Object value, byte[] bytes) {
+    try (CborWriter again = new CborWriter()) {
+      again.write(shape, value);
+      return again.hasWritten(bytes);
     }
   }
 

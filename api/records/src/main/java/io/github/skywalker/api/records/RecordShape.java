@@ -108,6 +108,7 @@ final class RecordShape implements Shape {
   public Object read(CborReader in) {
     @Nullable Object[] values = new Object[sorted.length];
     Arrays.fill(values, ABSENT);
+    int arraysBefore = in.arrays();
     int left = in.beginFields();
     for (int i = 0; i < sorted.length && left > 0; i++) {
       if (in.skipText(sorted[i].name())) { // The usual case needs no string and no search.
@@ -116,6 +117,7 @@ final class RecordShape implements Shape {
       }
     }
     for (; left > 0; left--) {
+      in.doubt();
       String name = in.text();
       Part field = fields.get(name);
       if (field == null) {
@@ -127,12 +129,38 @@ final class RecordShape implements Shape {
     for (Part field : sorted) {
       if (values[field.position()] == ABSENT) {
         values[field.position()] = emptyValueOf(field);
+      } else if (field.shape().isEmpty(values[field.position()])) {
+        in.doubt();
       }
     }
+    Object record;
     try {
-      return constructor.newInstance(values);
+      record = constructor.newInstance(values);
     } catch (ReflectiveOperationException failure) {
       throw thrownBy("its constructor", failure);
+    }
+    if (in.isInDoubt() || in.arrays() > arraysBefore || !returns(record, values)) {
+      in.doubt();
+    }
+    return record;
+  }
+
+  /** Returns whether the accessors return the arguments. Of those, only arrays can be changed. */
+  @SuppressWarnings("ReferenceEquality") // Equal objects of an application can have other bytes.
+  private boolean returns(Object record, @Nullable Object[] arguments) {
+    try {
+      for (int i = 0; i < arguments.length; i++) {
+        Method accessor = accessors.get(i);
+        Object value = accessor.invoke(record, NO_ARGUMENTS);
+        if (accessor.getReturnType().isPrimitive()
+            ? !value.equals(arguments[i])
+            : value != arguments[i]) {
+          return false;
+        }
+      }
+      return true;
+    } catch (ReflectiveOperationException reportedByTheWriter) {
+      return false;
     }
   }
 

@@ -14,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -101,6 +102,7 @@ final class Scalars {
 
   private record Scalar<T>(
       Class<T> type,
+      boolean isExact,
       @Nullable Object empty,
       BiConsumer<CborWriter, T> writer,
       Function<CborReader, T> reader)
@@ -117,6 +119,9 @@ final class Scalars {
 
     @Override
     public Object read(CborReader in) {
+      if (!isExact) {
+        in.doubt();
+      }
       try {
         return reader.apply(in);
       } catch (ArithmeticException | DateTimeException | NumberFormatException invalid) {
@@ -129,6 +134,18 @@ final class Scalars {
       return MethodType.methodType(type).unwrap().returnType().getSimpleName();
     }
   }
+
+  /** The readers of these types neither round nor normalize what they read. */
+  private static final Set<Class<?>> EXACT =
+      Set.of(
+          Boolean.class,
+          Integer.class,
+          Long.class,
+          Double.class,
+          UUID.class,
+          LocalDate.class,
+          LocalTime.class,
+          LocalDateTime.class);
 
   private static final Map<Class<?>, Shape> BY_CLASS = new HashMap<>();
 
@@ -199,7 +216,7 @@ final class Scalars {
       @Nullable T empty,
       BiConsumer<CborWriter, T> writer,
       Function<CborReader, T> reader) {
-    BY_CLASS.put(type, new Scalar<>(type, empty, writer, reader));
+    BY_CLASS.put(type, new Scalar<>(type, EXACT.contains(type), empty, writer, reader));
   }
 
   /** Adds a type that is an array of so many integers. */

@@ -20,7 +20,10 @@ interface Shape {
   /** Writes a value, and notes the versions that it {@linkplain CborWriter#uses uses}. */
   void write(Object value, CborWriter out);
 
-  /** May accept bytes that {@link #write} never writes. {@link RecordCodec} rejects those. */
+  /**
+   * May accept bytes that {@link #write} never writes, but must then call {@link CborReader#doubt}.
+   * {@link RecordCodec} rejects those.
+   */
   @Nullable Object read(CborReader in);
 
   /** The word for this shape in a {@link Description}. */
