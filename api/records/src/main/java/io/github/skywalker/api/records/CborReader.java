@@ -18,7 +18,8 @@ import java.util.Arrays;
 
 /**
  * Reads one value of a {@link CborWriter}. It also accepts some other forms of that value, so
- * compare the bytes afterwards, unless it {@link #isExact}. Its methods throw {@link Mismatch}. Thread: one.
+ * compare the bytes afterwards, unless it {@link #isExact}. Its methods throw {@link Mismatch}.
+ * Thread: one.
  */
 final class CborReader {
   /** Stands for malformed bytes in a decoded text. */

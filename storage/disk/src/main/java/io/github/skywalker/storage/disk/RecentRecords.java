@@ -64,6 +64,9 @@ public final class RecentRecords {
   private boolean isClosed;
   private long allowedBytes;
 
+  /** The newer file, from a write until the next sync. An opening costs more than a write. */
+  private Disk.@Nullable DiskFile written;
+
   /**
    * Creates access to the files {@code name} and {@code name.old}.
    *
@@ -116,6 +119,7 @@ public final class RecentRecords {
     }
     readIndexes();
     if (newer.end >= FILE_BYTES || newer.positions.size() >= FILE_RECORDS) {
+      closeWritten();
       if (disk.exists(newerPath)) {
         disk.rename(newerPath, olderPath);
       }
@@ -123,13 +127,31 @@ public final class RecentRecords {
       newer = new Index();
     }
     takeSpace(bytes.remaining());
-    try (Disk.DiskFile file = disk.open(newerPath)) {
-      file.write(bytes, newer.end);
+    if (written == null) {
+      written = disk.open(newerPath);
+    }
+    try {
+      written.write(bytes, newer.end);
+    } catch (IOException failed) {
+      closeWritten(); // No sync may follow.
+      throw failed;
     }
     items.forEach(item -> note(item, newer));
     boolean wasSyncDue = isSyncDue;
     isSyncDue = true;
     return !wasSyncDue;
+  }
+
+  private void closeWritten() {
+    try {
+      if (written != null) {
+        written.close();
+      }
+    } catch (IOException failed) {
+      warn(failed);
+    } finally {
+      written = null;
+    }
   }
 
   private static void note(Item item, Index index) {
@@ -244,6 +266,7 @@ public final class RecentRecords {
 
   private synchronized void openForSync(List<Disk.DiskFile> files) throws IOException {
     isSyncDue = false;
+    closeWritten();
     for (Path path : List.of(olderPath, newerPath)) {
       if (!isClosed && disk.exists(path)) {
         files.add(disk.open(path));
@@ -270,5 +293,6 @@ public final class RecentRecords {
   /** Ends all access to the files, and keeps them. */
   public synchronized void close() {
     isClosed = true;
+    closeWritten();
   }
 }

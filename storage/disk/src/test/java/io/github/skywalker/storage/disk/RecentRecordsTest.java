@@ -5,25 +5,41 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.disk.RecentRecords.Item;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RecentRecordsTest {
   @TempDir Path directory;
   private final List<Runnable> syncs = new ArrayList<>();
+  private @Nullable RecentRecords last;
 
+  /** Ends the earlier process, whose open file would prevent a rename on Windows. */
   private RecentRecords open(long reserveBytes) {
-    return new RecentRecords(new FileDisk(), directory, "records", reserveBytes, syncs::add);
+    closeLast();
+    last = new RecentRecords(new FileDisk(), directory, "records", reserveBytes, syncs::add);
+    return last;
+  }
+
+  @AfterEach
+  void closeLast() {
+    if (last != null) {
+      last.close();
+    }
   }
 
   private static List<Item> item(long key, int content) {
@@ -97,6 +113,34 @@ final class RecentRecordsTest {
     syncs.get(0).run();
     records.append(item(3, 30));
     assertEquals(2, syncs.size());
+  }
+
+  @Test
+  void writesShareAnOpenFileUntilASync() {
+    List<Disk.DiskFile> opened = new ArrayList<>();
+    Disk watched =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (proxy, method, arguments) -> {
+                  Object result = method.invoke(new FileDisk(), arguments);
+                  if (result instanceof Disk.DiskFile file) {
+                    opened.add(file);
+                  }
+                  return result;
+                });
+    RecentRecords records = new RecentRecords(watched, directory, "records", 0, syncs::add);
+    records.append(item(1, 10));
+    records.append(item(2, 20));
+    assertEquals(1, opened.size());
+
+    syncs.get(0).run();
+    assertThrows(ClosedChannelException.class, opened.get(0)::size);
+    records.append(item(3, 30));
+    records.close();
+    opened.forEach(file -> assertThrows(ClosedChannelException.class, file::size));
+    assertArrayEquals(new byte[] {30}, open(0).find(3));
   }
 
   @Test
