@@ -13,6 +13,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.protocol.life.Remedy;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -210,6 +211,85 @@ final class EphemeralDisputesTest {
     awaitHealth(old, Remedy.NAME_STATE.advice);
     assertEquals(Status.OK, lab.resolve(3, 3).status());
     assertEquals(before + 11, lab.read(3));
+  }
+
+  /** The move of a running member is refused, since only its target has passed the command. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHeldMoveGivesWayToTheReplacementOfAMember(boolean isKilled) throws IOException {
+    startAndAwait(3);
+    lab.cluster.stop(1);
+    lab.throwing.addAll(List.of(0, 2, 3));
+    failAtBad(0, 2, 3);
+    startAndAwait(4); // It is in a third zone, so a replica of the first one moves to it.
+    awaitMove();
+
+    if (isKilled) {
+      VirtualBed.current().ports().cut(lab.cluster.node(2).self().port());
+    }
+    lab.cluster.stop(2);
+
+    assertMembers(4, 0, 3);
+    assertEquals(1, lab.read(4));
+  }
+
+  /** The cluster tries to give the place of the witness to the new node, which gets no state. */
+  @Test
+  void aCorrectedReleaseIsRolledOutIfTheWitnessOfAWaitingGroupInDisputeIsDown() throws IOException {
+    lab.startWitness(6);
+    lab.cluster.node(6).ready().join();
+    lab.cluster.stop(2);
+    assertMembers(0, 1, 6);
+    lab.write("x", 100);
+    beginDispute(0);
+    lab.throwing.addAll(List.of(0, 1));
+    failAtBad(0, 1);
+    lab.cluster.stop(6);
+    Node corrected = start(3);
+    awaitMove();
+
+    Wait.seconds(30).until(corrected::health, Health::isReady);
+    lab.startWitness(6);
+    lab.cluster.node(6).ready().join();
+    lab.cluster.stop(0);
+
+    awaitHealth(lab.cluster.node(1), Remedy.NAME_STATE.advice);
+    assertEquals(Status.OK, lab.resolve(3, 3).status());
+    assertEquals(111, lab.read(3));
+  }
+
+  @Test
+  void aNodeThatIsNoMemberNamesNoStepFromTheFoundersOfTheGroup() throws IOException {
+    startAndAwait(3);
+    lab.cluster.stop(0);
+    startAndAwait(4);
+    lab.cluster.stop(1);
+    lab.write("x", 100);
+    beginDispute(2);
+    lab.throwing.addAll(List.of(2, 3, 4));
+    failAtBad(2, 3, 4);
+    Node corrected = start(5);
+    Wait.seconds(30).until(corrected::health, Health::isReady);
+    var unused = lab.cluster.catalog(2).setReplicas("g", 4);
+
+    awaitHealth(corrected, "the states of the replicas differ");
+    Wait.slowly(5, "no wrong advice")
+        .throughout(() -> !corrected.health().toString().contains("Start the members"));
+  }
+
+  private void awaitMove() {
+    lab.cluster.awaitLayout(
+        0,
+        layout ->
+            layout.groups().stream()
+                .anyMatch(group -> group.id() == lab.group && group.move().isPresent()));
+  }
+
+  private void failAtBad(int... places) {
+    assertNotEquals(
+        Status.OK,
+        lab.cluster.node(places[0]).group("g").propose(TestCluster.bytes("bad")).join().status());
+    IntStream.of(places).forEach(place -> lab.await(place, State.WAITING));
   }
 
   /** The killed member keeps its place during the dispute, so a new node must not wait for it. */

@@ -385,7 +385,9 @@ public final class HealthCheck {
     Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
     String difference = group.life().dispute().describeDifference(labels);
     if (difference != null) {
-      return remedy == Remedy.NONE ? difference : difference + ". " + remedy.advice;
+      // An empty follower knows only the founders.
+      boolean knowsMembers = isRequired(group) || group.membership().contains(self);
+      return remedy != Remedy.NONE && knowsMembers ? difference + ". " + remedy.advice : difference;
     }
     boolean isDown = remedy != Remedy.NONE && remedy != Remedy.NAME_STATE;
     return isDown && isRequired(group) && !group.view().awaitsState()

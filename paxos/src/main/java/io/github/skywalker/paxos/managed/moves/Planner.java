@@ -248,7 +248,7 @@ public final class Planner {
               || timeouts.isOverdue(group.getMove())
               || hasLostTarget(group, targets)
               || comesTooLate(group, siteOf)
-              || blocksInheritance(group)
+              || blocksReplacement(group, siteOf)
               || versions.isTooOld(group.getMove().getTo(), group)
               || hasUselessTarget(group, siteOf)
               || !view.allows(group, group.getMove())
@@ -297,11 +297,19 @@ public final class Planner {
             group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
   }
 
-  /** In a dispute, a new replica gets a state only in place of a closing member. Rule H15. */
-  private boolean blocksInheritance(CatalogGroup group) {
-    return group.getMove().getFrom() == 0
-        && group.getMembersList().stream().anyMatch(view::drainsItself)
-        && view.facts(group).has(each -> each.copy().condition().isInDispute());
+  /**
+   * Whether a move that may never end keeps a member that closes or is down from being replaced.
+   * Rules G26, H15. Without a target for a silent member, a witness would move again at once.
+   */
+  private boolean blocksReplacement(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+    int from = group.getMove().getFrom();
+    Placement.Site source = sites.get(from);
+    return group.getMove().getTo() != 0
+        && !(source != null && source.isLeaving())
+        && !group.getFailedList().contains(from)
+        && losesVote(group, sites)
+        && (!view.isWitness(from) || group.getMembersList().stream().anyMatch(view::drainsItself))
+        && view.facts(group).has(each -> each.copy().isImpaired());
   }
 
   /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */

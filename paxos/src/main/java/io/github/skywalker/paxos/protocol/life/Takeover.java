@@ -15,18 +15,15 @@ public enum Takeover {
         : LOST;
   }
 
-  /** Returns whether a new node can get a free place in a group before the next node closes. */
-  public static boolean canGrow(GroupFacts group, boolean isWitness) {
-    return isWitness || !needsRelease(group);
-  }
-
   /**
-   * An empty replica gets no state in a dispute, and a silent member keeps its place (I4). If no
-   * state can be named, only the rollout of a corrected release ends that, so it must not wait.
+   * Returns whether a new node can get a place that no closing node passes on. An empty replica
+   * gets no state in a dispute, and a silent member keeps its place (I4). If no state can be named,
+   * only the rollout of a corrected release ends that, so it must not wait.
    */
-  private static boolean needsRelease(GroupFacts group) {
-    return !group.has(ReplicaFacts::canBeNamed)
-        && group.has(each -> each.copy().condition().isInDispute());
+  public static boolean canGrow(GroupFacts group, boolean isWitness) {
+    return isWitness
+        || group.has(ReplicaFacts::canBeNamed)
+        || !group.has(each -> each.copy().condition().isInDispute());
   }
 
   /** Judges a group that has enough members, for a new node that is none of them. */
@@ -34,12 +31,12 @@ public enum Takeover {
       GroupFacts group, boolean isWitness, boolean isEphemeral, boolean isPaused) {
     // A state that runs would end with its node. One that waits has only files, which move (H15).
     boolean needsDecision = group.has(ReplicaFacts::canBeNamed);
-    boolean needsRelease = needsRelease(group);
+    boolean canGrow = canGrow(group, isWitness);
     boolean hasPlace =
         group.has(
             each ->
                 each.isGone()
-                    && (each.isWitness() || (!isWitness && (each.isUp() || !needsRelease))));
+                    && (each.isWitness() ? canGrow : !isWitness && (each.isUp() || canGrow)));
     return hasPlace || (isEphemeral && (isPaused || needsDecision)) ? awaiting(group) : NONE;
   }
 }
