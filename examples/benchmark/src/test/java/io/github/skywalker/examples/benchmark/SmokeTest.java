@@ -122,6 +122,15 @@ class SmokeTest {
   }
 
   @Test
+  void aClientSendsItsShareOfReads() throws IOException {
+    assumeTrue(!Files.getFileStore(data).type().equals("tmpfs"));
+    Workload mixed =
+        work(Workload.Mode.ONE_JVM, Workload.ProposeAt.CLIENT, Workload.Storage.JOURNAL, 0.5, 0);
+
+    assertTrue(run(mixed).sample().reads().getTotalCount() > 0);
+  }
+
+  @Test
   void aRunOnDiskReportsSyncs() throws IOException {
     assumeTrue(!Files.getFileStore(data).type().equals("tmpfs"));
     Result result =

@@ -109,8 +109,6 @@ public final class LocalNode extends LoadedEndpoint {
       }
     } else if (!work.sync()) {
       throw new IOException("A managed cluster is measured only on disk");
-    } else if (work.reads() > 0 && work.proposeAt() == Workload.ProposeAt.CLIENT) {
-      throw new IOException("A client is measured without --reads");
     } else {
       options.managed(
           ManagedGroups.options(self, members, group -> addMachine(groupOptions.apply(group))));
