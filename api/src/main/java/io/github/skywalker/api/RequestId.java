@@ -33,7 +33,9 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
    * @throws IllegalArgumentException if it is not positive
    */
   public RequestId {
-    Checks.that(millis > 0, "RequestId.millis must be positive; got " + millis);
+    if (millis <= 0) { // Each search of a request creates ids, so the text is built only here.
+      throw new IllegalArgumentException("RequestId.millis must be positive; got " + millis);
+    }
   }
 
   /** Returns the id of a new request, whose first attempt is made now. */

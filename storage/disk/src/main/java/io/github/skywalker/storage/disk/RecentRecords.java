@@ -99,7 +99,11 @@ public final class RecentRecords {
   }
 
   private static ByteBuffer encode(List<Item> items) {
-    ByteBuffer all = ByteBuffer.allocate(items.stream().mapToInt(RecentRecords::sizeOf).sum());
+    int size = 0;
+    for (Item item : items) {
+      size += sizeOf(item);
+    }
+    ByteBuffer all = ByteBuffer.allocate(size);
     for (Item item : items) {
       ByteBuffer one = ByteBuffer.allocate(HEADER_BYTES + item.content.length);
       one.putInt(item.content.length).putLong(item.key).put(item.content);
