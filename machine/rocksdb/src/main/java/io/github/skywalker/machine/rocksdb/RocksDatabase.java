@@ -10,6 +10,7 @@ import io.github.skywalker.api.UnavailableStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,12 @@ public final class RocksDatabase implements AutoCloseable {
 
   /** Completes after that, when the steps of {@link #afterCommit} have run too. */
   private CompletableFuture<?> writing = lastWrite;
+
+  /**
+   * The last key that RocksDB lacked; null if there is none, or it was changed since. A machine
+   * without timers asks for the same missing key after each instance.
+   */
+  private byte @Nullable [] missingKey;
 
   private long committedInstance;
   private boolean isIncomplete;
@@ -127,10 +134,15 @@ public final class RocksDatabase implements AutoCloseable {
       return change == null ? null : change.value;
     }
     requireUsable();
+    if (handle.isBlank() || Arrays.equals(key, missingKey)) {
+      return null;
+    }
     try {
-      return handle.isBlank()
-          ? null
-          : handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
+      byte[] value = handle.<byte @Nullable []>use(db -> db.reader.get(key, null, true));
+      if (value == null) {
+        missingKey = key.clone();
+      }
+      return value;
     } catch (IOException error) {
       throw fail(error);
     }
@@ -166,6 +178,9 @@ public final class RocksDatabase implements AutoCloseable {
   private void change(byte[] key, byte @Nullable [] value) {
     checkArgument(!RocksFiles.isReserved(key), "The key \"a\" is reserved; use another one");
     pending.put(key, value);
+    if (Arrays.equals(key, missingKey)) {
+      missingKey = null;
+    }
   }
 
   /**

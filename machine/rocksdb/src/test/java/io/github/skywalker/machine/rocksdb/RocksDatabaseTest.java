@@ -76,6 +76,21 @@ class RocksDatabaseTest {
         .toList();
   }
 
+  @Test
+  void aKeyThatWasMissingIsFoundAfterItsCommit() throws IOException {
+    RocksDatabase database = open(0);
+    database.put(bytes("old"), bytes("1"));
+    database.commit(1);
+    byte[] key = bytes("new");
+    assertNull(database.get(key));
+    System.arraycopy(bytes("old"), 0, key, 0, key.length);
+    assertArrayEquals(bytes("1"), database.get(key));
+
+    database.put(bytes("new"), bytes("2"));
+    database.commit(2);
+    assertArrayEquals(bytes("2"), database.get(bytes("new")));
+  }
+
   /** The group that has deleted data may get no further command while the disk is full. */
   @Test
   void aFullDiskFreesTheDeletedSpaceOfAllDatabases() throws IOException {
