@@ -32,7 +32,9 @@ import picocli.CommandLine.Spec;
             + " have shards in the same three processes, and take turns.")
 final class TablesCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private YcsbRounds rounds = new YcsbRounds();
+
+  /** An engine favours its first 16 databases, so the shards of both sides must be among those. */
+  @Mixin private YcsbRounds rounds = new YcsbRounds(6);
 
   @Option(
       names = "--window",

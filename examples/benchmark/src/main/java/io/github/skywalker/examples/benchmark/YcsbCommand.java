@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
             + " stores. Each system has three servers.")
 final class YcsbCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private YcsbRounds rounds = new YcsbRounds();
+  @Mixin private YcsbRounds rounds = new YcsbRounds(12);
 
   @Option(names = "--verify", description = "let YCSB check each value that it reads; slower")
   private boolean verifies;

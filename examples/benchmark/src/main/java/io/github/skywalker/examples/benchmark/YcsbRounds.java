@@ -38,7 +38,7 @@ final class YcsbRounds {
   private int threads = 128;
 
   @Option(names = "--shards", paramLabel = "N", description = "shards of the library")
-  private int shards = 12;
+  private int shards;
 
   @Option(
       names = "--state",
@@ -63,6 +63,10 @@ final class YcsbRounds {
 
   @Option(names = "--rounds", paramLabel = "N", description = "measurements of each workload")
   private int rounds = 5;
+
+  YcsbRounds(int defaultShards) {
+    this.shards = defaultShards;
+  }
 
   /** Returns the command of each system by its name: the library in each state, and the peers. */
   Map<String, List<String>> systems(Map<String, String> peers) throws IOException {
