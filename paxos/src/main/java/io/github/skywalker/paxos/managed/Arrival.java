@@ -230,7 +230,7 @@ final class Arrival {
       }
     } else if (self != null && Placement.Site.stays(self)) {
       takeover =
-          hasFreePlace(row) && Takeover.canGrow(facts, self.getWitness())
+          hasFreePlace(row, facts) && Takeover.canGrow(facts, self.getWitness())
               ? Takeover.awaiting(facts)
               : Takeover.of(facts, self.getWitness(), isEphemeral, view.catalog().isPaused());
     }
@@ -251,14 +251,14 @@ final class Arrival {
   }
 
   /** A witness can take only a place that is free for a witness. */
-  private boolean hasFreePlace(CatalogGroup row) {
+  private boolean hasFreePlace(CatalogGroup row, GroupFacts facts) {
     int members = row.getMembersCount();
     if (!view.isWitness(view.self())) {
       return members < wanted(row);
     }
     return row.getMove().getTo() == view.self()
         || (members < wanted(row)
-            && view.rolesOf(row).witnesses().size() < WitnessBounds.most(members + 1));
+            && facts.nodes(ReplicaFacts::isWitness).size() < WitnessBounds.most(members + 1));
   }
 
   /** While moves are paused, a node that can return from a stop does not wait for growth. */

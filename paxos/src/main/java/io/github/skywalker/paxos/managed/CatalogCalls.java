@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.ShardNames;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
+import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -351,7 +352,11 @@ final class CatalogCalls implements Catalog {
                   + " is a witness, and fewer than two full replicas would work. Start its"
                   + " members"));
     }
-    Optional<String> obstacle = view.obstacle(group, change);
+    Remainder remainder = view.afterMove(group, change);
+    Optional<String> obstacle =
+        remainder
+            .obstacle(view.stepOf(change))
+            .map(reason -> remainder.explain(reason, view.labels()));
     if (obstacle.isPresent() && view.catalog().allows(group, change, member -> true)) {
       throw new NodeException(Status.UNAVAILABLE, ManualMove.refusal(group, obstacle.get()));
     }

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.protocol.heartbeats.Majority;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -102,7 +103,7 @@ final class GroupEndings {
   }
 
   private boolean hasWitnessButNoLeader(CatalogGroup row) {
-    return view.rolesOf(row).hasWitness() && view.leader(row) == 0;
+    return view.facts(row).has(ReplicaFacts::isWitness) && view.leader(row) == 0;
   }
 
   private boolean canContinue(CatalogGroup row, Sightings seen) {
@@ -187,7 +188,9 @@ final class GroupEndings {
               + "\". Start or repair one of the nodes "
               + view.labels().ofNodes(view.catalog().fullMembers(row))
               + ", or delete the group"
-              + (view.rolesOf(row).hasWitness() ? ". A witness has no state to recover" : ""));
+              + (view.facts(row).has(ReplicaFacts::isWitness)
+                  ? ". A witness has no state to recover"
+                  : ""));
     }
     RecoverGroup.Builder recovery =
         RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());

@@ -7,7 +7,6 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.group.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.managed.placement.Placement;
-import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -105,22 +103,15 @@ public final class ClusterView {
     return node == self ? resources.storage().directory().isWitness() : catalog().isWitness(node);
   }
 
-  /** Divides the members of a group, as the catalog lists them. */
-  public MemberRoles rolesOf(CatalogGroup group) {
-    return MemberRoles.of(group.getMembersList(), this::isWitness);
-  }
-
   /** Whether a move leaves enough full replicas that vote now, and enough states. Rule W7. */
   public boolean allows(CatalogGroup group, CatalogMove move) {
     return catalog().allows(group, move, node -> replica(node, group.getId()).votes())
-        && obstacle(group, move).isEmpty();
+        && afterMove(group, move).obstacle(stepOf(move)).isEmpty();
   }
 
-  /** Explains why a group needs the replicas that a move takes away; empty if it does not. */
-  public Optional<String> obstacle(CatalogGroup group, CatalogMove move) {
-    Remainder remainder =
-        facts(group, move).afterMove(Members.removedBy(move), Members.addedBy(move));
-    return remainder.obstacle(stepOf(move)).map(reason -> remainder.explain(reason, labels()));
+  /** Returns what a move would leave of a group. */
+  public Remainder afterMove(CatalogGroup group, CatalogMove move) {
+    return facts(group, move).afterMove(Members.removedBy(move), Members.addedBy(move));
   }
 
   /** A witness does not replace the state of a full member. */

@@ -78,12 +78,12 @@ public final class FailedReplicas {
     return !changes.isEmpty();
   }
 
-  /** Whether a member or the target of a move is up, and does not vote. */
   private boolean lacksVote(int id) {
     CatalogGroup row = view.catalog().group(id);
     return row != null && !withoutVote(row).isEmpty();
   }
 
+  /** Returns the members and the target of a move that are up, and do not vote. */
   private List<ReplicaFacts> withoutVote(CatalogGroup row) {
     return Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
         .map(node -> view.replica(node, row.getId()))
@@ -114,13 +114,11 @@ public final class FailedReplicas {
 
   /** Without a majority, the fault is one of the group, and no member can be replaced. */
   private static boolean fails(CatalogGroup row, GroupFacts group, ReplicaFacts replica) {
-    if (!group.hasMajority()) {
-      return false;
-    }
     // The target of another move that cannot open the group is left to Rule G8.
-    return row.getMembersList().contains(replica.node())
-        || replica.hasEnded()
-        || (row.getFailedList().contains(row.getMove().getFrom()) && !replica.isReported());
+    return group.hasMajority()
+        && (row.getMembersList().contains(replica.node())
+            || replica.hasEnded()
+            || (row.getFailedList().contains(row.getMove().getFrom()) && !replica.isReported()));
   }
 
   /** A node that has left the group removes its own entry, when it has nothing left to inspect. */

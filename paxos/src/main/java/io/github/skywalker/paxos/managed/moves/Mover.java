@@ -88,9 +88,7 @@ public final class Mover {
   /** Forgets the groups that have left this node, or have no work. */
   public void retain(Set<Integer> own, Set<Integer> unsettled) {
     goals.keySet().removeIf(group -> !own.contains(group) || !unsettled.contains(group));
-    unreportedSince
-        .keySet()
-        .removeIf(group -> view.local(group) == null || !unsettled.contains(group));
+    unreportedSince.keySet().removeIf(id -> view.local(id) == null || !unsettled.contains(id));
   }
 
   /** Makes the next step in a group. */
@@ -298,12 +296,11 @@ public final class Mover {
   private static CompletableFuture<Void> call(Consumer<ProposeCallback> request) {
     CompletableFuture<ProposeResult> result = new CompletableFuture<>();
     request.accept((ProposeCallback & LibraryCallback) result::complete);
-    return result.thenAccept(Mover::require);
-  }
-
-  private static void require(ProposeResult result) {
-    if (result.status() != Status.OK) {
-      throw new NodeException(result.status(), result.detail());
-    }
+    return result.thenAccept(
+        done -> {
+          if (done.status() != Status.OK) {
+            throw new NodeException(done.status(), done.detail());
+          }
+        });
   }
 }

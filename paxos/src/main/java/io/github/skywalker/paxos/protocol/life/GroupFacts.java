@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -101,13 +102,13 @@ public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) 
             .map(master -> voters.stream().filter(each -> !isCut.test(master, each)).toList())
             .max(Comparator.comparingInt(List::size))
             .orElse(List.of());
-    return new Remainder(
-        List.of(on(node).copy()),
-        copies().stream()
-            .filter(each -> each.node() != node)
-            .map(each -> new Copy(each.node(), connected.contains(each.node()), each.condition()))
-            .toList(),
-        0);
+    return without(
+        node, each -> new Copy(each.node(), connected.contains(each.node()), each.condition()));
+  }
+
+  private Remainder without(int node, UnaryOperator<Copy> counted) {
+    Stream<Copy> remaining = copies().stream().filter(each -> each.node() != node);
+    return new Remainder(List.of(on(node).copy()), remaining.map(counted).toList(), 0);
   }
 
   /** Returns what remains after a move whose targets have yet to copy the group. */
@@ -132,12 +133,7 @@ public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) 
   }
 
   private boolean isLoss(int stopped, Copy own) {
-    List<Copy> remaining =
-        copies().stream()
-            .filter(each -> each.node() != stopped)
-            .map(each -> each.node() == own.node() ? own : each)
-            .toList();
-    return new Remainder(List.of(on(stopped).copy()), remaining, 0)
+    return without(stopped, each -> each.node() == own.node() ? own : each)
         .obstacle(Remainder.Step.STOP)
         .filter(reason -> reason != Remainder.Reason.DISPUTE)
         .isPresent();
