@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LocalReplica;
@@ -159,6 +160,30 @@ final class EphemeralReleasesTest {
     lab.cluster.stop(0);
 
     assertMembers(3, 1, 2);
+  }
+
+  /** The skip needs a majority at the later command, so only the rollout leads to it. */
+  @Test
+  void aReleaseThatWaitsAtALaterCommandThanAllMembersIsRolledOut() throws IOException {
+    lab.write("bad", 1);
+    for (int place = 3; place < 6; place++) {
+      startFaulty(place);
+      lab.await(place, GroupReport.State.WAITING);
+    }
+    assertEquals(
+        Status.HALTED, lab.client.group("g").propose(FaultyCounters.FATAL).join().status());
+    stopTogether(0, 1, 2);
+    assertMembers(3, 4, 5);
+
+    awaitReady(start(6));
+
+    stopTogether(3, 4, 5);
+    assertMembers(6);
+    ClusterControl control = lab.cluster.node(6).control();
+    long fatal = control.failedCommand(lab.group).join().instance();
+    assertEquals(Status.OK, control.skipCommand(lab.group, fatal, 1, Set.of()).join().status());
+    lab.await(6, GroupReport.State.SERVING);
+    assertEquals(1, lab.read(6));
   }
 
   @ParameterizedTest

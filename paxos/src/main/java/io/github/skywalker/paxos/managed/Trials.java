@@ -125,7 +125,7 @@ final class Trials {
             .anyMatch(copy -> copy.isIntact() || copy.condition() == StateCondition.WAITING);
   }
 
-  /** A replica that waits at the same command as the members can do as much as they can. */
+  /** A replica that waits no earlier than the members can do as much as they can. */
   private @Nullable String whyNotPassed(Trial trial) {
     Group own = view.local(trial.group);
     if (own == null) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param stopReason why the machines serve no request; null while they do. It outlasts the end.
  * @param failure the call of a machine that has failed, until the replica has another state
  * @param failedAt the time of that failure
- * @param failsOnMajority whether a majority of the members waits at the same instance
+ * @param failsOnMajority whether a majority of the members waits at the same or an earlier instance
  * @param needsMachines whether a rebuild waits for new machines
  * @param needsRestart whether only a restart of the node lets the replica serve again
  * @param wantedInstance the least instance of a checkpoint that the replica would take in place of

@@ -76,15 +76,16 @@ public record Survey(SortedMap<Integer, Answer> answers) {
   }
 
   /**
-   * Returns whether a majority of the full members has failed at the instance, as this node has.
+   * Returns whether a majority of the full members has failed at or before the instance of this
+   * node.
    */
   public boolean hasMajorityFailed(long instance, int self, Collection<Integer> fullMembers) {
     return 2 * failures(instance, self, fullMembers) > fullMembers.size();
   }
 
-  /** Returns the number of full members that have failed at the instance, as this node has. */
+  /** Returns the number of full members that have failed at or before the instance of this node. */
   long failures(long instance, int self, Collection<Integer> fullMembers) {
-    List<Integer> failed = nodes(answer -> answer.failedAt == instance);
+    List<Integer> failed = nodes(answer -> answer.failedAt != 0 && answer.failedAt <= instance);
     return fullMembers.stream().filter(node -> node == self || failed.contains(node)).count();
   }
 
