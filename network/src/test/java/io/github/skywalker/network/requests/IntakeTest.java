@@ -30,7 +30,7 @@ final class IntakeTest {
   private long now;
   private final Intake intake =
       new Intake(
-          task -> {},
+          new ManualLoop(),
           () -> now,
           new RequestBounds("requests", REQUESTS, BYTES, true),
           0,
