@@ -210,7 +210,8 @@ final class Intake {
 
   /**
    * Lets proposals wait for each other until {@link #endGathering}. An idle loop would otherwise
-   * take a few at a time, and each such run costs a wake-up, an entry and a reply. Thread: the loop.
+   * take a few at a time, and each such run costs a wake-up, an entry and a reply. Thread: the
+   * loop.
    */
   synchronized void gather() {
     if (gathering == null) {

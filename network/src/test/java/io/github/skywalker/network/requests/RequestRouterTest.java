@@ -36,7 +36,12 @@ final class RequestRouterTest {
   private final OneNode destinations = new OneNode();
   private final RequestRouter<String> router =
       new RequestRouter<>(
-          loop, loop, destinations, task -> callbackExecutor.execute(task), new RequestRouter.Limits(1 << 16, 1 << 30), 1);
+          loop,
+          loop,
+          destinations,
+          task -> callbackExecutor.execute(task),
+          new RequestRouter.Limits(1 << 16, 1 << 30),
+          1);
 
   private final class OneNode implements Destinations<String> {
     final List<GroupRequest> sent = new ArrayList<>();
@@ -313,7 +318,9 @@ final class RequestRouterTest {
   @ParameterizedTest
   @CsvSource({"3, '[1, 1, 1]'", "100, '[100]'", "600, '[256, 256, 88]'"})
   void theProposalsFromTheCallbacksOfManyResultsShareRuns(int results, String runs) {
-    answerWithCallbacks(results, () -> {
+    answerWithCallbacks(
+        results,
+        () -> {
           propose(GROUP, result -> {});
           loop.run();
         });
@@ -324,7 +331,9 @@ final class RequestRouterTest {
   @Test
   void aCallbackThatBlocksDelaysAProposalByOneMillisecondAtMost() {
     List<Integer> sent = new ArrayList<>();
-    answerWithCallbacks(100, () -> {
+    answerWithCallbacks(
+        100,
+        () -> {
           propose(GROUP, result -> {});
           loop.advance(Duration.ofMillis(sent.isEmpty() ? 1 : 0));
           sent.add(destinations.takeSent().size());

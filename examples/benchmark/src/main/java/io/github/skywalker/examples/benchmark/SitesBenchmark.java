@@ -57,7 +57,7 @@ final class SitesBenchmark implements Closeable {
       while (System.nanoTime() - begun < time.toNanos()) {
         for (Call call : Call.values()) {
           cluster.atRate(call, Collections.max(rates));
-          cluster.withFullWindow(); // Only this load is limited by the processor.
+          cluster.withFullWindow(work.warmup()); // Only this load is limited by the processor.
         }
       }
     } finally {
@@ -65,7 +65,8 @@ final class SitesBenchmark implements Closeable {
     }
   }
 
-  SitesReport.Entry measure(Layout layout, Workload work) throws IOException {
+  SitesReport.Entry measure(Layout layout, Workload work, Duration windowWarmup)
+      throws IOException {
     progress.printf("%s, %s%n", system, layout);
     Path directory = Files.createTempDirectory(work.data(), "sites-");
     try (SiteCluster cluster = new SiteCluster(layout.roundTrip(), work)) {
@@ -75,7 +76,7 @@ final class SitesBenchmark implements Closeable {
       for (Call call : Call.values()) {
         calls.put(call, atEachRate(cluster, call));
       }
-      Measurement fullWindow = cluster.withFullWindow();
+      Measurement fullWindow = cluster.withFullWindow(windowWarmup);
       progress.printf(Locale.ROOT, "  %,d proposals in flight: %s%n", work.window(), fullWindow);
       return new SitesReport.Entry(system, layout, link, calls, fullWindow);
     } finally {

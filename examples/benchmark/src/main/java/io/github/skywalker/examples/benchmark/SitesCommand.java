@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -104,6 +105,12 @@ final class SitesCommand implements Callable<Integer> {
   Duration warmup = Duration.ofSeconds(1);
 
   @Option(
+      names = "--window-warmup",
+      paramLabel = "TIME",
+      description = "time with a full window before the throughput is measured; default: --warmup")
+  @Nullable Duration windowWarmup;
+
+  @Option(
       names = "--duration",
       paramLabel = "TIME",
       description = "duration of each measurement; default 3s")
@@ -147,7 +154,11 @@ final class SitesCommand implements Callable<Integer> {
       }
       for (int count : members) {
         for (Duration roundTrip : roundTrips) {
-          report.add(benchmark.measure(new Layout(count, roundTrip), work));
+          report.add(
+              benchmark.measure(
+                  new Layout(count, roundTrip),
+                  work,
+                  windowWarmup != null ? windowWarmup : warmup));
         }
       }
     }

@@ -48,6 +48,7 @@ final class SitesCommandTest {
             "--window=10",
             "--first-warmup=0s",
             "--warmup=0s",
+            "--window-warmup=100ms",
             "--duration=200ms",
             "--java-options=-Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
         err::toString);

@@ -85,16 +85,17 @@ public final class SiteCluster implements Closeable {
 
   /** Measures calls that start at a fixed rate per second. */
   public Measurement atRate(Call call, long rate) throws IOException {
-    return measure(nodes.get(call.isAtMaster() ? 0 : 1), call, 1, rate);
+    return measure(nodes.get(call.isAtMaster() ? 0 : 1), call, 1, rate, work.warmup());
   }
 
   /** Measures proposals of the master or of the client that keep the window full. */
-  public Measurement withFullWindow() throws IOException {
+  public Measurement withFullWindow(Duration warmup) throws IOException {
     return measure(
-        client != null ? client : nodes.get(0), Call.PROPOSAL_AT_MASTER, work.window(), 0);
+        client != null ? client : nodes.get(0), Call.PROPOSAL_AT_MASTER, work.window(), 0, warmup);
   }
 
-  private Measurement measure(Endpoint node, Call call, int lanes, long rate) throws IOException {
+  private Measurement measure(Endpoint node, Call call, int lanes, long rate, Duration warmup)
+      throws IOException {
     Endpoints.moveLeaderToFirst(nodes, LONGEST_ELECTION);
     node.begin(
         new Load(
@@ -104,7 +105,7 @@ public final class SiteCluster implements Closeable {
             call.isRead() ? 1 : 0,
             Workload.Consistency.LINEARIZABLE,
             rate));
-    Waiting.sleep(work.warmup());
+    Waiting.sleep(warmup);
     Measurement measurement = measureAndFinish(node, call);
     // Also waits for lagging replicas, whose work would disturb the next load.
     Endpoints.check(nodes, answers, LONGEST_LAG);
