@@ -348,7 +348,11 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
     List<Snapshot> parts =
         observed == null
             ? List.of(transfers.capture(), mark.capture())
-            : List.of(transfers.capture(), mark.capture(), observed.machine.capture());
+            : List.of(
+                transfers.capture(),
+                mark.capture(),
+                // The running machine, whose part this is, may throw during a trial.
+                isTrial ? observed.machine.snapshot() : observed.machine.capture());
     return new Snapshot() {
       @Override
       public void writeTo(Path directory) throws IOException {
