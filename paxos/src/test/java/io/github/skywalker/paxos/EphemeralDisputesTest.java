@@ -83,10 +83,7 @@ final class EphemeralDisputesTest {
   /** The old nodes have got their signals before the dispute. Their logs are incomplete. */
   @Test
   void aGroupInDisputeOutlastsBothFullMembersBesideItsWitness() throws IOException {
-    lab.startWitness(6);
-    lab.cluster.node(6).ready().join();
-    lab.cluster.stop(2);
-    assertMembers(0, 1, 6);
+    replaceThirdByWitness();
     lab.write("x", 100);
     startAndAwait(3);
     startAndAwait(4);
@@ -236,10 +233,7 @@ final class EphemeralDisputesTest {
   /** The cluster tries to give the place of the witness to the new node, which gets no state. */
   @Test
   void aCorrectedReleaseIsRolledOutIfTheWitnessOfAWaitingGroupInDisputeIsDown() throws IOException {
-    lab.startWitness(6);
-    lab.cluster.node(6).ready().join();
-    lab.cluster.stop(2);
-    assertMembers(0, 1, 6);
+    replaceThirdByWitness();
     lab.write("x", 100);
     beginDispute(0);
     lab.throwing.addAll(List.of(0, 1));
@@ -256,6 +250,64 @@ final class EphemeralDisputesTest {
     awaitHealth(lab.cluster.node(1), Remedy.NAME_STATE.advice);
     assertEquals(Status.OK, lab.resolve(3, 3).status());
     assertEquals(111, lab.read(3));
+  }
+
+  /** The new node shares the zone of the witness, so it could also take that place. Rule W6. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewNodeReplacesTheKilledMemberAndNotTheWitness(boolean isInDispute) throws IOException {
+    lab.close();
+    lab = FaultyCounters.ephemeralWithWholeLogs(lab.cluster.dataDirectory(0).resolve("second"));
+    replaceThirdByWitness();
+    if (isInDispute) {
+      beginDispute(1);
+      awaitHealth(lab.cluster.node(0), "resolve-dispute");
+    }
+    int killed = kill(1);
+
+    Node added = start(3);
+    if (isInDispute) {
+      assertStaysUnready(added, "this node is new");
+      assertEquals(Status.OK, lab.resolve(0, 0).status());
+    }
+
+    assertReadyOnlyWithout(added, killed);
+  }
+
+  /** The dispute holds the copy up, so the member is killed during the move of the witness. */
+  @Test
+  void theMoveOfAWitnessGivesWayToTheReplacementOfAKilledMember() throws IOException {
+    replaceThirdByWitness();
+    lab.write("x", 100);
+    beginDispute(1);
+    Node added = start(3);
+    awaitMove();
+
+    int killed = kill(1);
+    assertStaysUnready(added, "resolve-dispute");
+    assertEquals(Status.OK, lab.resolve(0, 0).status());
+
+    assertReadyOnlyWithout(added, killed);
+  }
+
+  private void replaceThirdByWitness() throws IOException {
+    lab.startWitness(6);
+    lab.cluster.node(6).ready().join();
+    lab.cluster.stop(2);
+    assertMembers(0, 1, 6);
+  }
+
+  /** Returns the id that the node had. */
+  private int kill(int place) {
+    int id = lab.cluster.id(place);
+    VirtualBed.current().ports().cut(lab.cluster.node(place).self().port());
+    lab.cluster.stop(place);
+    return id;
+  }
+
+  private void assertReadyOnlyWithout(Node added, int killed) {
+    Wait.seconds(30).until(added::health, Health::isReady);
+    assertFalse(lab.report(0).membership().contains(killed));
   }
 
   @Test
@@ -324,10 +376,7 @@ final class EphemeralDisputesTest {
   @ValueSource(booleans = {false, true})
   void aCorrectedReleaseIsRolledOutIfAllMembersWaitAfterADecision(boolean isKeeperReplaced)
       throws IOException {
-    lab.startWitness(6);
-    lab.cluster.node(6).ready().join();
-    lab.cluster.stop(2);
-    assertMembers(0, 1, 6);
+    replaceThirdByWitness();
     beginDispute(0);
     assertEquals(Status.OK, lab.resolve(1, 1).status());
     Wait.seconds(30).until(() -> lab.repairs(0) == 1);

@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.managed.placement.MoveLimits;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
+import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -298,18 +299,21 @@ public final class Planner {
   }
 
   /**
-   * Whether a move that may never end keeps a member that closes or is down from being replaced.
-   * Rules G26, H15. Without a target for a silent member, a witness would move again at once.
+   * Whether a move keeps a member that closes or is down from being replaced: it may never end, or
+   * gives the target the place of a witness instead. Rules G26, H15, W6.
    */
   private boolean blocksReplacement(CatalogGroup group, Map<Integer, Placement.Site> sites) {
     int from = group.getMove().getFrom();
     Placement.Site source = sites.get(from);
-    return group.getMove().getTo() != 0
-        && !(source != null && source.isLeaving())
-        && !group.getFailedList().contains(from)
-        && losesVote(group, sites)
-        && (!view.isWitness(from) || group.getMembersList().stream().anyMatch(view::drainsItself))
-        && view.facts(group).has(each -> each.copy().isImpaired());
+    if (group.getMove().getTo() == 0
+        || (source != null && source.isLeaving())
+        || group.getFailedList().contains(from)) {
+      return false;
+    }
+    GroupFacts facts = view.facts(group);
+    return (losesVote(group, sites) && facts.has(each -> each.copy().isImpaired()))
+        || (view.isWitness(from)
+            && facts.has(each -> each.node() != from && !each.isUp() && each.isGone()));
   }
 
   /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */

@@ -455,10 +455,15 @@ public final class Placement implements Balance.Moves {
 
   /**
    * Plans the move of a witness that leaves, has a better zone, or can give its place to a full
-   * node. Returns whether there is one.
+   * node. Returns whether there is one. A witness that can stay does so while another member is
+   * down, because the group may need the target for that place. Rule W6.
    */
   private boolean moveWitness(Spread spread) {
     for (Spot witness : spread.witnesses()) {
+      if (!spread.leaves(witness)
+          && spread.members.stream().anyMatch(each -> !each.equals(witness) && !each.site.isUp)) {
+        continue;
+      }
       Spot target = spread.leaves(witness) ? target(spread, witness) : fullTarget(spread, witness);
       if (target != null) {
         move(spread, witness, target);
