@@ -290,6 +290,31 @@ final class EphemeralDisputesTest {
     assertReadyOnlyWithout(added, killed);
   }
 
+  /** A stop of a node with a fixed name passes no vote on, so it would cost the majority. */
+  @Test
+  void aNewNodeWithAFixedNameWaitsAgainWhenAStateCanBeNamed() throws IOException {
+    lab.close();
+    lab = new FaultyCounters(lab.cluster.dataDirectory(0).resolve("second"));
+    beginDispute(0);
+    lab.throwing.addAll(List.of(0, 1, 2));
+    failAtBad(0, 1, 2);
+    int lost = lab.cluster.id(2);
+    lab.cluster.loseDisk(2);
+    startAndAwait(2);
+    Node added = lab.cluster.node(2);
+
+    lab.throwing.clear();
+    lab.restart(1);
+
+    awaitHealth(added, "this node is new");
+    assertStaysUnready(added, "resolve-dispute");
+    lab.restart(0);
+    Wait.seconds(30).until(() -> lab.cluster.node(0).groups().contains(lab.group));
+    Wait.seconds(30).until(() -> lab.report(1).master().isPresent());
+    assertEquals(Status.OK, lab.resolve(1, 1).status());
+    assertReadyOnlyWithout(added, lost);
+  }
+
   private void replaceThirdByWitness() throws IOException {
     lab.startWitness(6);
     lab.cluster.node(6).ready().join();

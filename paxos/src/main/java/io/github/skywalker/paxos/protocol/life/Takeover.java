@@ -4,6 +4,8 @@ package io.github.skywalker.paxos.protocol.life;
 public enum Takeover {
   NONE,
   AWAITED,
+  /** The group lacks a member, but the node waits for it only when it {@link #canGrow} again. */
+  DEFERRED,
   /** The group can get no member without a recovery, so it holds the node only for a moment. */
   LOST;
 
