@@ -60,7 +60,7 @@ public final class CompactionPlan<D> {
   /** The state of the compactions of a database. */
   public enum Activity {
     /** None is due, and none can begin without a permit. */
-    STOPPED,
+    FORBIDDEN,
     /** None is due, but the database would begin one after a flush. */
     READY,
     DUE,
@@ -91,7 +91,7 @@ public final class CompactionPlan<D> {
 
     /** Returns the space that the database may use if it has a permit. */
     long claimedBytes() {
-      return activity == Activity.STOPPED ? 0 : compactionBytes;
+      return activity == Activity.FORBIDDEN ? 0 : compactionBytes;
     }
   }
 

@@ -103,7 +103,7 @@ final class Surveys {
                 Envelope.newBuilder().setSurvey(question.toBuilder().setId(id)).build()),
         timing,
         result -> {
-          if (result.ending() == Inquiries.Ending.STOPPED) {
+          if (result.ending() == Inquiries.Ending.CLOSED) {
             done.completeExceptionally(closing());
           } else {
             result.answers().put(view.self(), answerTo(question));

@@ -54,7 +54,7 @@ public final class Inquiries<A> {
     /** The time limit has passed. */
     LATE,
     /** {@link #stopAll} was called. */
-    STOPPED
+    CLOSED
   }
 
   /**
@@ -154,6 +154,6 @@ public final class Inquiries<A> {
   public void stopAll() {
     List<Inquiry<A>> stopped = List.copyOf(open.values());
     open.clear();
-    stopped.forEach(each -> each.then.accept(new Result<>(Ending.STOPPED, each.answers)));
+    stopped.forEach(each -> each.then.accept(new Result<>(Ending.CLOSED, each.answers)));
   }
 }

@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.runtime;
 
+import static io.github.skywalker.paxos.runtime.Inquiries.Ending.CLOSED;
 import static io.github.skywalker.paxos.runtime.Inquiries.Ending.COMPLETE;
 import static io.github.skywalker.paxos.runtime.Inquiries.Ending.LATE;
-import static io.github.skywalker.paxos.runtime.Inquiries.Ending.STOPPED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -174,7 +174,7 @@ class InquiriesTest {
     loop.advanceMillis(1_000);
     inquiries.stopAll();
 
-    assertEquals(List.of(result(STOPPED, Map.of(2, "two")), result(STOPPED, Map.of())), results);
+    assertEquals(List.of(result(CLOSED, Map.of(2, "two")), result(CLOSED, Map.of())), results);
     assertEquals(List.of(), sent);
   }
 }

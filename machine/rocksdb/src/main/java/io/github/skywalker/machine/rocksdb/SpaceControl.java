@@ -40,7 +40,7 @@ final class SpaceControl {
   private volatile boolean isAmple;
   private volatile boolean waitsForCheckpoints;
   private boolean isAutomatic;
-  private Activity activity = Activity.STOPPED;
+  private Activity activity = Activity.FORBIDDEN;
 
   /** The tables at the last {@link #demand}, and RocksDB's number for that state. */
   private TopLevels top;
@@ -92,7 +92,7 @@ final class SpaceControl {
       top = new TopLevels(db);
     }
     boolean isDue = deleted.isDue() || isCompactionPending();
-    Activity idle = isAutomatic ? Activity.READY : Activity.STOPPED;
+    Activity idle = isAutomatic ? Activity.READY : Activity.FORBIDDEN;
     activity = isRunning ? Activity.RUNNING : isDue ? Activity.DUE : idle;
     return new Demand(
         activity,
@@ -124,7 +124,7 @@ final class SpaceControl {
     isBehind =
         (isRunning || waitsForTurn || !captured.isEmpty())
             && top.backlogBytes() > 2 * volume.compactionBytes();
-    if (permit != Permit.GRANTED || activity == Activity.STOPPED) {
+    if (permit != Permit.GRANTED || activity == Activity.FORBIDDEN) {
       setAutomatic(false);
       return Optional.empty();
     }

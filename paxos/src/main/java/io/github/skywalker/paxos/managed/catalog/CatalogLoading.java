@@ -21,7 +21,7 @@ public final class CatalogLoading {
   private enum Phase {
     LOADING,
     LOADED,
-    STOPPED
+    CLOSED
   }
 
   private record Call(long deadline, CompletableFuture<Void> loaded) {}
@@ -40,7 +40,7 @@ public final class CatalogLoading {
   synchronized CompletableFuture<Void> await() {
     return switch (phase) {
       case LOADED -> CompletableFuture.completedFuture(null);
-      case STOPPED ->
+      case CLOSED ->
           CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, CLOSING));
       case LOADING -> {
         Call call =
@@ -56,7 +56,7 @@ public final class CatalogLoading {
   }
 
   public void stop() {
-    end(Phase.STOPPED).forEach(call -> fail(call, CLOSING));
+    end(Phase.CLOSED).forEach(call -> fail(call, CLOSING));
   }
 
   /** Fails the calls whose time is over, with the reason for which the node has not started. */

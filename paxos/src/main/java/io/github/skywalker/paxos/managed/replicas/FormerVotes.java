@@ -90,7 +90,7 @@ public final class FormerVotes {
         timing,
         result -> {
           LoggedVotes piece = result.answers().get(node);
-          if (result.ending() == Inquiries.Ending.STOPPED) {
+          if (result.ending() == Inquiries.Ending.CLOSED) {
             done.completeExceptionally(new NodeException(Status.STOPPED, "the node was closed"));
           } else if (piece == null) {
             log.warn(

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statement of an operator that the state of one replica is right. Rule H9.
+ * The statement of an operator that the state of one replica is right. Rules H9, H21.
  *
  * @param round one more than that of the previous decision in the group
  * @param node the named replica

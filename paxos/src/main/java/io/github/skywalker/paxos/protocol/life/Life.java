@@ -95,7 +95,7 @@ public final class Life {
 
   /**
    * Returns a number that changes whenever the state changes other than by a command: at a start,
-   * with new machines, and with a checkpoint. Rule H9.
+   * with new machines, and with a checkpoint. Rule H20.
    */
   public long generation() {
     return ((long) setup.boot() << Integer.SIZE) + loads;
@@ -488,7 +488,7 @@ public final class Life {
 
     /**
      * Returns whether machines that begin now would reach the last decision by executing the log,
-     * which may yield another state than the named one. Rule H10.
+     * which may yield another state than the named one. Rule H22.
      */
     private boolean beginsBeforeDecision() {
       return setup.hasCheckpoints()
