@@ -121,6 +121,7 @@ record CheckpointHooks(
                 life,
                 this::hasReplayed,
                 services.peers().grants(),
+                services.peers().facts(),
                 () -> services.facts().predecessorOf(context.node(), context.options().id())),
             kept,
             context.options().retryPeriod().toNanos());

@@ -30,6 +30,7 @@ record FetchingGroup(
     LifeLoop life,
     BooleanSupplier hasReplayed,
     Grants grants,
+    PeerFacts peers,
     IntSupplier predecessor)
     implements CheckpointReceiver {
 
@@ -49,14 +50,14 @@ record FetchingGroup(
   }
 
   @Override
-  public Set<Integer> peersAhead(long now) {
+  public Set<Integer> peersAhead() {
     GroupView present = view.get();
     Set<Integer> ahead = new TreeSet<>();
     present
         .peers()
         .forEach(
             (peer, upTo) -> {
-              if (upTo > present.chosenUpTo() && grants.hears(peer, now)) {
+              if (upTo > present.chosenUpTo() && peers.isUp(peer)) {
                 ahead.add(peer);
               }
             });

@@ -48,7 +48,7 @@ final class LifeInputs {
     MemberRoles roles = parts.roles();
     long witnesses =
         roles.witnesses().stream()
-            .filter(node -> services.peers().grants().hears(node, now))
+            .filter(node -> node != context.node() && services.peers().facts().isUp(node))
             .count();
     return new Situation(
         now,

@@ -122,9 +122,8 @@ public final class ReplicaSurvey {
     ask(
         () -> {
           Set<Integer> nodes = runningReplicas();
-          long now = context.clock().nanos();
           status.roles().witnesses().stream()
-              .filter(node -> peers.grants().hears(node, now))
+              .filter(node -> node != context.node() && peers.facts().isUp(node))
               .forEach(nodes::add);
           return nodes;
         },
@@ -194,15 +193,12 @@ public final class ReplicaSurvey {
   /** Returns the other running nodes with a replica that executes commands. */
   private Set<Integer> runningReplicas() {
     GroupView view = status.view();
-    long now = context.clock().nanos();
     Set<Integer> nodes = new TreeSet<>(view.peers().keySet());
     view.membership().members().forEach(member -> nodes.add(member.nodeId()));
     nodes.addAll(life.view().dispute().waiters().nodes());
     nodes.removeIf(
         node ->
-            node == context.node()
-                || peers.grants().isWitness(node)
-                || !peers.grants().hears(node, now));
+            node == context.node() || peers.grants().isWitness(node) || !peers.facts().isUp(node));
     return nodes;
   }
 

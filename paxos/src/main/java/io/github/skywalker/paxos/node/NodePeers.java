@@ -104,10 +104,7 @@ public final class NodePeers {
     this.facts =
         new FactReader(
             resources.nodeId(), open.readOnly(), hosted, grants, clock, grants::isWitness);
-    this.shortages =
-        new Shortages(
-            node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),
-            () -> storage.directory().finalizedFormat() >= 4);
+    this.shortages = new Shortages(facts::isUp, () -> storage.directory().finalizedFormat() >= 4);
     this.fullDisks = shortages.disks();
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);

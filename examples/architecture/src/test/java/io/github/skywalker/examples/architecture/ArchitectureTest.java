@@ -188,6 +188,7 @@ class ArchitectureTest {
   @Test
   void controllersJudgeReplicasOnlyByTheirFacts() {
     rules.facts().check(classes);
+    rules.contact().check(classes);
   }
 
   @ParameterizedTest
@@ -204,7 +205,10 @@ class ArchitectureTest {
         directory, Map.of(ROOT + "paxos.managed.sample", "class Sample { " + member + " }"));
     JavaClasses sample = new ClassFileImporter().importPath(directory);
 
-    assertTrue(new Rules(sample).facts().evaluate(sample).hasViolation());
+    Rules ofSample = new Rules(sample);
+    assertTrue(
+        ofSample.facts().evaluate(sample).hasViolation()
+            || ofSample.contact().evaluate(sample).hasViolation());
   }
 
   @Test

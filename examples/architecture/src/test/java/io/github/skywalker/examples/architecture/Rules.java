@@ -309,8 +309,22 @@ final class Rules {
         .and()
         .haveNameNotMatching(HEALTH + "(FactReader|PeerGroups|HostedReplica)(\\$.*)?")
         .should()
-        .accessTargetWhere(
-            isNamed(HEARTBEATS + ".Grants.hears | " + HEALTH + "HostedReplica[.].*"));
+        .accessTargetWhere(isNamed(HEALTH + "HostedReplica[.].*"));
+  }
+
+  /**
+   * Outside the protocol and its heartbeats, one formula says whether a peer is up. The released
+   * call {@code ClusterControl.hears} only passes the grant on. Rule I7.
+   */
+  ArchRule contact() {
+    return noClasses()
+        .that()
+        .resideOutsideOfPackages(PROTOCOL + "..", ROOT + "testkit..")
+        .and()
+        .haveNameNotMatching(
+            HEALTH + "FactReader|" + ROOT + "paxos.node.(HeartbeatLoop|calls.RemoteControl)")
+        .should()
+        .accessTargetWhere(isNamed(HEARTBEATS + ".Grants.hears"));
   }
 
   /** Returns the places at which a source text computes a majority by itself. */

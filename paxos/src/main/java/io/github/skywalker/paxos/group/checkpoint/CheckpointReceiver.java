@@ -21,7 +21,7 @@ public interface CheckpointReceiver {
   long chosenUpTo();
 
   /** Returns the running peers that have reported a later instance than {@link #chosenUpTo}. */
-  Set<Integer> peersAhead(long now);
+  Set<Integer> peersAhead();
 
   /** Returns whether the state of a peer may replace that of the replica now. Rules H8, K2. */
   boolean accepts(int peer);

@@ -29,7 +29,7 @@ final class RepeatedOffers {
     if (offer.getAskedInstance() != present) { // Otherwise it answers a comparison. Rule V1.
       lacking.add(node);
     }
-    return !lacking.containsAll(replica.peersAhead(now))
+    return !lacking.containsAll(replica.peersAhead())
         && now - firstOfferAt < CheckpointPins.SENDING_NANOS;
   }
 }

@@ -40,8 +40,7 @@ public final class CatalogLoading {
   synchronized CompletableFuture<Void> await() {
     return switch (phase) {
       case LOADED -> CompletableFuture.completedFuture(null);
-      case CLOSED ->
-          CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, CLOSING));
+      case CLOSED -> CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, CLOSING));
       case LOADING -> {
         Call call =
             new Call(clock.nanos() + CatalogAccess.TIMEOUT.toNanos(), new CompletableFuture<>());
