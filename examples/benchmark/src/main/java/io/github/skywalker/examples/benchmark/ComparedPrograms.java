@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.benchmark;
 
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,6 +85,9 @@ final class ComparedPrograms {
       }
       if (peerClassPath == null) {
         throw new IllegalArgumentException("--peer needs --peer-class-path");
+      } else if (peer.equals("etcd") && !findsEtcd()) {
+        throw new IllegalArgumentException(
+            "--etcd: the program " + etcd + " was not found. Install etcd, or give its path");
       }
       programs.put(
           peer,
@@ -90,6 +95,13 @@ final class ComparedPrograms {
               ChildProcess.java(peerClassPath), options, getClass().getPackageName() + "." + main));
     }
     return programs;
+  }
+
+  /** The peers run last, so a missing program would otherwise show only after minutes. */
+  private boolean findsEtcd() {
+    String path = etcd.contains(File.separator) ? "" : System.getenv().getOrDefault("PATH", "");
+    return Stream.of(path.split(File.pathSeparator, -1))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory).resolve(etcd)));
   }
 
   private static List<String> program(List<String> java, List<String> options, String main) {

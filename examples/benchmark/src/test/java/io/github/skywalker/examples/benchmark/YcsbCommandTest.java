@@ -77,6 +77,15 @@ final class YcsbCommandTest {
   }
 
   @Test
+  void aMissingEtcdIsReportedBeforeTheFirstRun() {
+    Path missing = data.resolve("etcd");
+
+    assertEquals(
+        "--etcd: the program " + missing + " was not found. Install etcd, or give its path",
+        execute(1, "ycsb", "--peer=etcd", "--peer-class-path=peers", "--etcd=" + missing).strip());
+  }
+
+  @Test
   void anUnknownPeerIsRefused() {
     assertEquals(
         "--peer: expected etcd or rheakv; got other", execute(1, "ycsb", "--peer=other").strip());
