@@ -50,6 +50,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The peers start their servers with it. -->
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-service</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only to compile the service of JRaftMoveTest, which runs with benchmark.jar. -->
     <dependency>
       <groupId>io.github.skywalker</groupId>
