@@ -141,7 +141,15 @@ public final class SimulatedNode {
 
   /** Begins to close the node, and does not wait. */
   public CompletableFuture<Void> close() {
-    return node.shutdown().begin();
+    return node.shutdown().begin().thenRun(this::closeRecentOutputs);
+  }
+
+  /** A real node does this when its threads have ended, which a simulation cannot wait for. */
+  private void closeRecentOutputs() {
+    var outputs = node.resources().storage().recentOutputs();
+    if (outputs != null) {
+      outputs.close();
+    }
   }
 
   private static World world(Surroundings under) {
