@@ -113,7 +113,7 @@ public final class Mover {
         && !awaitsInheritance(row.getMove())
         && hasMasterEntry(row.getMove(), replica)) {
       Goal goal = goals.get(row.getId());
-      if (goal != null && needsSurvey(goal, row.getMove())) {
+      if (goal != null && needsSurvey(goal, row)) {
         survey(goal, group);
       } else {
         change(row, group, membership);
@@ -147,13 +147,15 @@ public final class Mover {
     return targets(move).mapToLong(ReplicaFacts::chosenUpTo).min().orElse(Long.MAX_VALUE);
   }
 
-  private boolean needsSurvey(Goal goal, CatalogMove move) {
+  private boolean needsSurvey(Goal goal, CatalogGroup row) {
+    CatalogMove move = row.getMove();
     return goal.move.equals(move)
         && !goal.isExecuted
         && move.getGroup() != Catalog.GROUP
         && !view.isWitness(move.getTo())
         && !view.drainsItself(move.getFrom()) // Its disk is about to end. Rule G26.
         && (view.isUp(move.getFrom()) || !view.isEphemeral(move.getFrom()))
+        && view.facts(row).has(ReplicaFacts::hasState) // Otherwise only Rule I6 judges the target.
         && view.hasFormat(4);
   }
 

@@ -51,9 +51,7 @@ final class Spread {
   private Copy copyOn(Spot spot) {
     int node = spot.site.id();
     StateCondition ofFull =
-        spot.site.isUp() && members.contains(spot)
-            ? votes.condition(node, group.getId())
-            : StateCondition.UNKNOWN;
+        spot.site.isUp() ? votes.condition(node, group.getId()) : StateCondition.UNKNOWN;
     return new Copy(
         node, !silent.contains(spot), spot.site.isWitness() ? StateCondition.NONE : ofFull);
   }

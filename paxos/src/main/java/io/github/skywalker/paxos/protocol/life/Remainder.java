@@ -82,7 +82,7 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
 
   /**
    * Returns the remainder of a move whose targets have yet to copy the group. They count as voters
-   * with the best state among the members.
+   * with the best state among the members. If these have none, a target that waits counts with its own.
    */
   public static Remainder ofPlan(List<Copy> members, List<Integer> removed, List<Copy> targets) {
     StateCondition best =
@@ -91,7 +91,11 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
     List<Copy> remaining = new ArrayList<>();
     members.forEach(member -> (removed.contains(member.node()) ? leaving : remaining).add(member));
     for (Copy target : targets) {
-      remaining.add(new Copy(target.node(), true, isFull(target) ? best : StateCondition.NONE));
+      boolean hasLastState =
+          target.condition() == StateCondition.WAITING
+              && members.stream().noneMatch(Copy::mayBeRight);
+      StateCondition state = isFull(target) && !hasLastState ? best : target.condition();
+      remaining.add(new Copy(target.node(), true, state));
     }
     return new Remainder(leaving, remaining, 0);
   }

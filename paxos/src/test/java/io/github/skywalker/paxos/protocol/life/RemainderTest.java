@@ -98,6 +98,14 @@ final class RemainderTest {
     assertEquals(Optional.of(Reason.LAST_STATE), moveOfSoleMember("faulty"));
   }
 
+  @Test
+  void aTargetThatWaitsCanHaveTheLastState() {
+    List<Copy> members = List.of(copy(1, "down"), copy(2, "faulty"), copy(3, "witness"));
+    assertEquals(
+        Optional.empty(),
+        Remainder.ofPlan(members, List.of(1), List.of(copy(4, "waits5"))).obstacle(Step.MOVE));
+  }
+
   private static Optional<Reason> moveOfSoleMember(String kind) {
     return Remainder.ofPlan(List.of(copy(1, kind)), List.of(1), List.of(copy(2, "down")))
         .obstacle(Step.MOVE);
