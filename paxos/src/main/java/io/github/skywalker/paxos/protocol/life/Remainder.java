@@ -82,7 +82,8 @@ public record Remainder(List<Copy> leaving, List<Copy> remaining, long needed) {
 
   /**
    * Returns the remainder of a move whose targets have yet to copy the group. They count as voters
-   * with the best state among the members. If these have none, a target that waits counts with its own.
+   * with the best state among the members. If these have none, a target that waits counts with its
+   * own.
    */
   public static Remainder ofPlan(List<Copy> members, List<Integer> removed, List<Copy> targets) {
     StateCondition best =
