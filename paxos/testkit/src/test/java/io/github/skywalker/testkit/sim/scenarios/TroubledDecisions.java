@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.loads.DisputeOperator;
@@ -82,7 +84,7 @@ final class TroubledDecisions {
     }
     Host host = replaced.get();
     orchestrator.await(() -> Orchestrator.isReady(host) ? null : "the replacement of the keeper");
-    if (RolloutFaults.members(group().group()).contains(lost[0])) {
+    if (RolloutFaults.members(group().group()).contains(lost[0]) && !allWaitInDispute()) {
       script
           .fabric
           .judge()
@@ -93,6 +95,21 @@ final class TroubledDecisions {
               group().group().group(),
               lost[0]);
     }
+  }
+
+  /** No state can be named then, so a new node must not hold up a corrected release. Rule J15. */
+  private boolean allWaitInDispute() {
+    int id = group().group().group();
+    List<GroupReport> reports =
+        releases.soundMembers(group()).stream()
+            .filter(host -> !host.isWitness())
+            .flatMap(host -> Script.node(host).replica(id).stream())
+            .map(LocalReplica::report)
+            .toList();
+    return !reports.isEmpty()
+        && reports.stream()
+            .allMatch(
+                each -> each.state() == GroupReport.State.WAITING && each.dispute().isPresent());
   }
 
   /** Returns the named host; empty if no decision has named it in time. */
