@@ -80,13 +80,14 @@ public final class FailedReplicas {
 
   private boolean lacksVote(int id) {
     CatalogGroup row = view.catalog().group(id);
-    return row != null && !withoutVote(row).isEmpty();
+    return row != null && !withoutVote(row, view.facts(row)).isEmpty();
   }
 
   /** Returns the members and the target of a move that are up, and do not vote. */
-  private List<ReplicaFacts> withoutVote(CatalogGroup row) {
-    return Stream.concat(row.getMembersList().stream(), Stream.of(row.getMove().getTo()))
-        .map(node -> view.replica(node, row.getId()))
+  private static List<ReplicaFacts> withoutVote(CatalogGroup row, GroupFacts group) {
+    Stream<ReplicaFacts> target =
+        group.others().stream().filter(each -> each.node() == row.getMove().getTo());
+    return Stream.concat(group.members().stream(), target)
         .filter(each -> each.isUp() && !each.votes())
         .toList();
   }
@@ -99,9 +100,10 @@ public final class FailedReplicas {
   }
 
   private void findFailed(CatalogGroup row, Map<Replica, Long> before, long now) {
-    for (ReplicaFacts each : withoutVote(row)) {
+    GroupFacts group = view.facts(row);
+    for (ReplicaFacts each : withoutVote(row, group)) {
       int node = each.node();
-      if (fails(row, view.facts(row), each)) {
+      if (fails(row, group, each)) {
         Replica replica = new Replica(row.getId(), node);
         long since = before.getOrDefault(replica, now);
         failingSince.put(replica, since);

@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.Remainder.Reason;
+import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.proto.CatalogGroup;
 import java.util.ArrayList;
@@ -29,8 +30,7 @@ import java.util.stream.Stream;
  */
 final class HeldMoves {
   private static final String NO_MAJORITY =
-      "the group has no majority, and its missing members are not expected to return. Start their"
-          + " nodes, or run \"skywalker recover-group\"";
+      "the group has no majority. " + Remedy.RECOVER_GROUP.advice;
   private static final String NO_REPLICA =
       "all members of the group are down, and are not expected to return. Start their nodes,"
           + " restore a backup, or delete the group";

@@ -10,11 +10,11 @@ import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.moves.MoveCheck.Reason;
 import io.github.skywalker.paxos.managed.placement.MoveLimits;
 import io.github.skywalker.paxos.managed.placement.Placement;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
-import io.github.skywalker.paxos.protocol.life.Copy;
-import io.github.skywalker.paxos.protocol.life.GroupFacts;
+import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.runtime.changes.Breaks;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -24,13 +24,14 @@ import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.util.Clock;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,9 @@ public final class Planner {
 
   /** The groups in which the present plan has found a replica that does not vote. */
   private final Set<Integer> lackingVotes = new TreeSet<>();
+
+  /** The reasons for which the present plan cancels moves. */
+  private final Set<Reason> cancellations = EnumSet.noneOf(Reason.class);
 
   public Planner(
       NodeOptions options,
@@ -197,9 +201,12 @@ public final class Planner {
     if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
       var removed = plan.getRemovedNodesList();
       log.info(
-          "The catalog has a new plan. Moves to start: {}; to cancel: {}; nodes to remove: {}.",
+          "The catalog has a new plan. Moves to start: {}; to cancel: {}{}; nodes to remove: {}.",
           plan.getStartedCount(),
           plan.getCancelledCount(),
+          cancellations.stream()
+              .map(reason -> " (" + reason.text + ")")
+              .collect(Collectors.joining()),
           removed.isEmpty() ? "none" : view.labels().ofNodes(removed));
     }
     tasks.run(
@@ -220,14 +227,10 @@ public final class Planner {
   private CatalogPlan plan(List<Placement.Site> sites, long now) {
     CatalogState state = view.catalog();
     CatalogPlan.Builder plan = CatalogPlan.newBuilder();
-    Set<Integer> targets =
-        sites.stream()
-            .filter(Placement.Site::takesReplicas)
-            .map(Placement.Site::id)
-            .collect(Collectors.toSet());
     List<CatalogGroup> groups = List.copyOf(state.groups());
     isIncomplete = false;
     lackingVotes.clear();
+    cancellations.clear();
     timeouts.update(state, now);
     versions.update();
     held.update(
@@ -243,18 +246,8 @@ public final class Planner {
     for (CatalogGroup group : groups) {
       isIncomplete |=
           group.hasMove() && versions.areUsed(); // The target has yet to report its versions.
-      if (group.hasMove()
-          && plan.getCancelledCount() < MAX_MOVES
-          && (state.isPaused()
-              || timeouts.isOverdue(group.getMove())
-              || hasLostTarget(group, targets)
-              || comesTooLate(group, siteOf)
-              || blocksReplacement(group, siteOf)
-              || versions.isTooOld(group.getMove().getTo(), group)
-              || hasUselessTarget(group, siteOf)
-              || !view.allows(group, group.getMove())
-              || !view.facts(group).hasMajority())) {
-        plan.addCancelled(group.getMove());
+      if (group.hasMove() && plan.getCancelledCount() < MAX_MOVES) {
+        whyCancelled(group, siteOf).ifPresent(reason -> cancel(group.getMove(), reason, plan));
       }
     }
     if (!state.isPaused()) {
@@ -267,7 +260,9 @@ public final class Planner {
               timeouts.alsoAvoiding(
                   (group, node) -> isTooOld(group, node) || avoidsWaiter(group, node, siteOf)),
               limits);
-      next.displaced().stream().limit(MAX_MOVES).forEach(plan::addCancelled);
+      next.displaced().stream()
+          .limit(MAX_MOVES)
+          .forEach(move -> cancel(move, Reason.DISPLACED, plan));
       next.started().stream()
           .limit(MAX_MOVES)
           .map(move -> view.hasFormat(4) ? move : move.toBuilder().clearSecond().build())
@@ -291,67 +286,33 @@ public final class Planner {
     return plan.build();
   }
 
-  /** Whether the copy of a move keeps its group from shrinking in time. Rule G25. */
-  private static boolean comesTooLate(CatalogGroup group, Map<Integer, Placement.Site> sites) {
-    return group.getMove().getTo() != 0
-        && Placement.mustShrink(
-            group.getMembersList().stream().map(sites::get).filter(Objects::nonNull).toList());
-  }
-
-  /**
-   * Whether a move keeps a member that closes or is down from being replaced: it may never end, or
-   * gives the target the place of a witness instead. Rules G26, H15, W6.
-   */
-  private boolean blocksReplacement(CatalogGroup group, Map<Integer, Placement.Site> sites) {
-    int from = group.getMove().getFrom();
-    Placement.Site source = sites.get(from);
-    if (group.getMove().getTo() == 0
-        || (source != null && source.isLeaving())
-        || group.getFailedList().contains(from)) {
-      return false;
-    }
-    GroupFacts facts = view.facts(group);
-    return (losesVote(group, sites) && facts.has(each -> each.copy().isImpaired()))
-        || (view.isWitness(from)
-            && facts.has(each -> each.node() != from && !each.isUp() && each.isGone()));
-  }
-
-  /** Whether the target of a move waits, and the move does not replace a missing vote. Rule G27. */
-  private boolean hasUselessTarget(CatalogGroup group, Map<Integer, Placement.Site> sites) {
+  private Optional<Reason> whyCancelled(CatalogGroup group, Map<Integer, Placement.Site> sites) {
     CatalogMove move = group.getMove();
-    Placement.Site from = sites.get(move.getFrom());
-    return waitsAlone(group, move.getTo())
-        && !(losesVote(group, sites) && from != null && from.isLeaving());
+    if (view.catalog().isPaused()) {
+      return Optional.of(Reason.PAUSED);
+    } else if (timeouts.isOverdue(move)) {
+      return Optional.of(Reason.OVERDUE);
+    } else if (versions.isTooOld(move.getTo(), group)) {
+      return Optional.of(Reason.TOO_OLD);
+    }
+    return new MoveCheck(group, view.facts(group), sites)
+        .obstacle()
+        .or(() -> view.allows(group, move) ? Optional.empty() : Optional.of(Reason.UNSAFE));
+  }
+
+  private void cancel(CatalogMove move, Reason reason, CatalogPlan.Builder plan) {
+    plan.addCancelled(move);
+    cancellations.add(reason);
   }
 
   private boolean avoidsWaiter(int group, int node, Map<Integer, Placement.Site> sites) {
     CatalogGroup row = view.catalog().group(group);
-    boolean avoids = row != null && waitsAlone(row, node) && !losesVote(row, sites);
+    ReplicaFacts target = view.replica(node, group);
+    // A plan asks for each pair of a group and a node, and nearly all of them have no replica.
+    boolean avoids =
+        row != null && target.isOpen() && new MoveCheck(row, view.facts(row), sites).avoids(target);
     isIncomplete |= avoids; // No change of the catalog tells when the wait ends.
     return avoids;
-  }
-
-  /** Whether the replica on a node waits at a command, while a member works. */
-  private boolean waitsAlone(CatalogGroup group, int node) {
-    return view.replica(node, group.getId()).copy().condition() == StateCondition.WAITING
-        && view.facts(group).copies().stream().anyMatch(Copy::isIntact);
-  }
-
-  /** Whether a member that must be replaced is down, or closes. */
-  private static boolean losesVote(CatalogGroup group, Map<Integer, Placement.Site> sites) {
-    return group.getMembersList().stream()
-        .map(sites::get)
-        .anyMatch(
-            site -> site != null && site.isLeaving() && (!site.isUp() || site.drainsItself()));
-  }
-
-  private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {
-    CatalogMove move = group.getMove();
-    return move.getTo() != 0
-        && IntStream.of(move.getTo(), move.getSecond())
-            .anyMatch(
-                node ->
-                    node != 0 && (!targets.contains(node) || group.getFailedList().contains(node)));
   }
 
   private final class HeardVotes implements Placement.Votes {

@@ -19,7 +19,9 @@ public enum Remedy {
   CORRECT_MACHINE(
       "Deploy a corrected machine, because the members wait at a command or hang. \"skywalker"
           + " failed-command GROUP\" shows a command that throws"),
-  RECOVER_GROUP("The missing members are not expected to return. Run \"skywalker recover-group\""),
+  RECOVER_GROUP(
+      "The missing members are not expected to return. Start their nodes, or run"
+          + " \"skywalker recover-group\""),
   RECOVER_CLUSTER(
       "The catalog lacks its majority too. Check the links of this node. If the other nodes are"
           + " lost, recover the catalog, or restore a backup"),
