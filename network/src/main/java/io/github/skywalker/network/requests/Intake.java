@@ -8,7 +8,6 @@ import io.github.skywalker.util.Labels;
 import io.github.skywalker.util.Quota;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RoomWaiters;
-import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +37,6 @@ final class Intake {
 
   /** The part of its timeout that a proposal may be expected to wait, since the rate varies. */
   private static final double USABLE_TIME = 0.9;
-
-  /** So many proposals are worth waking the loop, also during {@link #gather}. */
-  static final int MAX_GATHERED = 256;
-
-  /** The longest time of {@link #gather}, since a callback may be slow or block. */
-  static final long GATHER_NANOS = 1_000_000;
 
   /** The state of a group that has waiting requests, or has recently executed a proposal. */
   private final class Account {
@@ -83,7 +76,7 @@ final class Intake {
     }
   }
 
-  private final RunLoop loop;
+  private final Executor loop;
   private final Clock clock;
   private final Labels labels;
   private final RequestBounds shared;
@@ -97,9 +90,6 @@ final class Intake {
   /** The proposals for a task of the loop that has not begun; null if there is no such task. */
   private @Nullable List<Proposal> submitted;
 
-  /** The timer that ends {@link #gather}; null while each proposal wakes the loop. */
-  private RunLoop.@Nullable Timer gathering;
-
   /** Like {@link #submitted}, for queries. */
   private @Nullable List<Query> asked;
 
@@ -110,7 +100,7 @@ final class Intake {
    * @param begin takes admitted proposals on the loop
    */
   Intake(
-      RunLoop loop,
+      Executor loop,
       Clock clock,
       RequestBounds shared,
       int shard,
@@ -194,36 +184,9 @@ final class Intake {
       submitted = batch;
       asked = null;
       batch.add(proposal);
-      Runnable task = () -> begin.accept(seal(batch));
-      if (gathering == null) {
-        loop.execute(task);
-      } else {
-        loop.gather(task);
-      }
+      loop.execute(() -> begin.accept(seal(batch)));
     } else {
       submitted.add(proposal);
-      if (submitted.size() == MAX_GATHERED && gathering != null) {
-        loop.wake();
-      }
-    }
-  }
-
-  /**
-   * Lets proposals wait for each other until {@link #endGathering}. An idle loop would otherwise
-   * take a few at a time, and each such run costs a wake-up, an entry and a reply. Thread: the
-   * loop.
-   */
-  synchronized void gather() {
-    if (gathering == null) {
-      gathering = loop.at(clock.nanos() + GATHER_NANOS, this::endGathering);
-    }
-  }
-
-  synchronized void endGathering() {
-    if (gathering != null) {
-      gathering.cancel();
-      gathering = null;
-      loop.wake();
     }
   }
 

@@ -47,9 +47,6 @@ public final class RequestRouter<T> implements RequestSender {
   /** The period of the checks for repetitions and deadlines, while requests wait. */
   private static final long TICK_NANOS = 10_000_000;
 
-  /** The callbacks of so many results run long enough to wake the loop several times. */
-  private static final int MANY_RESULTS = 64;
-
   /** The bounds of the proposals and queries that wait for their results. */
   public record Limits(int requests, long bytes) {
     /** No bounds. */
@@ -359,15 +356,7 @@ public final class RequestRouter<T> implements RequestSender {
 
   /** Passes on the results of some proposals of one session. */
   private void report(List<Proposal> proposals) {
-    GroupKey group = proposals.get(0).group;
-    if (proposals.size() < MANY_RESULTS) {
-      callBack(group, proposals);
-      return;
-    }
-    Intake intake = intakeOf(group);
-    intake.gather(); // The callbacks often cause the next proposals.
-    callBack(group, proposals);
-    callbacksOf(group).add(List.of(intake::endGathering));
+    callBack(proposals.get(0).group, proposals);
   }
 
   /** Frees the places of ended proposals, and calls their callbacks after those of a group. */

@@ -30,7 +30,7 @@ final class IntakeTest {
   private long now;
   private final Intake intake =
       new Intake(
-          new ManualLoop(),
+          task -> {},
           () -> now,
           new RequestBounds("requests", REQUESTS, BYTES, true),
           0,

@@ -13,7 +13,6 @@ final class ManualLoop implements RunLoop, Clock {
   private record Due(long nanos, Runnable task) {}
 
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-  private final List<Runnable> gathered = new ArrayList<>();
   private final List<Due> timers = new ArrayList<>();
   private long now;
 
@@ -40,19 +39,7 @@ final class ManualLoop implements RunLoop, Clock {
 
   @Override
   public void execute(Runnable task) {
-    gather(task);
-    wake();
-  }
-
-  @Override
-  public void gather(Runnable task) {
-    gathered.add(task);
-  }
-
-  @Override
-  public void wake() {
-    tasks.addAll(gathered);
-    gathered.clear();
+    tasks.add(task);
   }
 
   @Override

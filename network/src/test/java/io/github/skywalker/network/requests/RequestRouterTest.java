@@ -13,17 +13,13 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A router whose node, loop and clock are played by the test. */
 final class RequestRouterTest {
@@ -32,16 +28,10 @@ final class RequestRouterTest {
   private static final String NODE = "node";
 
   private final ManualLoop loop = new ManualLoop();
-  private Executor callbackExecutor = loop;
   private final OneNode destinations = new OneNode();
   private final RequestRouter<String> router =
       new RequestRouter<>(
-          loop,
-          loop,
-          destinations,
-          task -> callbackExecutor.execute(task),
-          new RequestRouter.Limits(1 << 16, 1 << 30),
-          1);
+          loop, loop, destinations, loop, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
 
   private final class OneNode implements Destinations<String> {
     final List<GroupRequest> sent = new ArrayList<>();
@@ -295,51 +285,6 @@ final class RequestRouterTest {
     for (int i = 0; i < count; i++) {
       propose(GROUP, result -> {});
     }
-  }
-
-  /** Answers proposals whose callbacks all do the same, and keeps the later requests. */
-  private void answerWithCallbacks(int count, Runnable callback) {
-    propose(GROUP, result -> {});
-    answerAll(new byte[0]);
-    for (int i = 0; i < count; i++) {
-      propose(GROUP, result -> callback.run());
-    }
-    loop.run();
-    destinations.takesRuns = true;
-    ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
-    callbackExecutor = callbacks::add;
-    assertEquals(count, answer(new byte[0]));
-    while (!callbacks.isEmpty()) {
-      callbacks.remove().run();
-    }
-  }
-
-  /** The loop runs after each proposal, as an idle thread would. */
-  @ParameterizedTest
-  @CsvSource({"3, '[1, 1, 1]'", "100, '[100]'", "600, '[256, 256, 88]'"})
-  void theProposalsFromTheCallbacksOfManyResultsShareRuns(int results, String runs) {
-    answerWithCallbacks(
-        results,
-        () -> {
-          propose(GROUP, result -> {});
-          loop.run();
-        });
-
-    assertEquals(runs, destinations.takeSent().stream().map(Runs::count).toList().toString());
-  }
-
-  @Test
-  void aCallbackThatBlocksDelaysAProposalByOneMillisecondAtMost() {
-    List<Integer> sent = new ArrayList<>();
-    answerWithCallbacks(
-        100,
-        () -> {
-          propose(GROUP, result -> {});
-          loop.advance(Duration.ofMillis(sent.isEmpty() ? 1 : 0));
-          sent.add(destinations.takeSent().size());
-        });
-
-    assertEquals(Collections.nCopies(100, 1), sent);
   }
 
   @Test
