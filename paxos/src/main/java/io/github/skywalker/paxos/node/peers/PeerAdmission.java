@@ -379,8 +379,11 @@ public final class PeerAdmission implements Admission {
     long id = isKept ? start.getId() : known == null ? 0 : known.start();
     long batch =
         known != null && known.start() == start.getId() ? known.batch() : start.getRecoveredBatch();
-    directory.notePeers(
-        Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
+    // A node whose log has failed neither votes nor counts votes until its restart. Rule S1.
+    if (!resources.written().failure().isDone()) {
+      directory.notePeers(
+          Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
+    }
     running.put(node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap())));
     if (start.getWitness()) {
       grants.addWitness(node);
