@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StopCheck;
-import io.github.skywalker.simulation.CrashDisk.Operation;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,8 @@ final class FailedDisksTest {
     Node added = lab.cluster.node(3);
     Wait.seconds(10).until(added::health, Health::isReady);
     Wait.slowly(8, "no cut link")
-        .throughout(() -> !(added.health() + " " + lab.cluster.node(1).health()).contains("is cut"));
+        .throughout(
+            () -> !(added.health() + " " + lab.cluster.node(1).health()).contains("is cut"));
     assertFalse(checkStop(1).isSafe());
     lab.cluster.stop(0);
     Wait.seconds(30).until(() -> lab.report(1).membership().contains(lab.cluster.id(3)));

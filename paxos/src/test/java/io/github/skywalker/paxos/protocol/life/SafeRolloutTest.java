@@ -25,10 +25,16 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("extended")
 final class SafeRolloutTest {
-  /** With {@code isCut}, the first two members do not reach each other. */
-  private record Situation(Condition group, boolean isPaused, Grace grace, boolean isCut) {
+  /** A fault of the first two members that their replicas do not show. */
+  private enum Hidden {
+    NONE,
+    CUT_LINK,
+    FAILING_DISKS
+  }
+
+  private record Situation(Condition group, boolean isPaused, Grace grace, Hidden hidden) {
     Situation(Condition group, boolean isPaused, Grace grace) {
-      this(group, isPaused, grace, false);
+      this(group, isPaused, grace, Hidden.NONE);
     }
   }
 
@@ -53,7 +59,12 @@ final class SafeRolloutTest {
         each -> each.group.has(place -> place.is(State.DOWN))),
 
     /** Both nodes serve through a third one, and neither is more at fault than the other. */
-    CUT("The link between two nodes is cut.", each -> each.isCut),
+    CUT("The link between two nodes is cut.", each -> each.hidden == Hidden.CUT_LINK),
+
+    /** An idle node writes nothing, so it cannot know that its next write will fail. */
+    UNWRITTEN(
+        "A disk has failed, and its node has not written since.",
+        each -> each.hidden == Hidden.FAILING_DISKS),
 
     /** Each member is needed for the majority. */
     SMALL("A group has fewer than three members.", each -> each.group.places().size() < 3),
@@ -83,7 +94,9 @@ final class SafeRolloutTest {
     for (int members : List.of(2, 3, 5)) {
       Condition.forEach(members, group -> check(new Situation(group, false, Grace.NONE)));
     }
-    Condition.forEach(3, group -> check(new Situation(group, false, Grace.NONE, true)));
+    for (Hidden hidden : List.of(Hidden.CUT_LINK, Hidden.FAILING_DISKS)) {
+      Condition.forEach(3, group -> check(new Situation(group, false, Grace.NONE, hidden)));
+    }
     for (Grace grace : Grace.values()) {
       Condition.forEach(3, group -> check(new Situation(group, grace == Grace.NONE, grace)));
     }
@@ -138,7 +151,7 @@ final class SafeRolloutTest {
     if (!areAllReady(now)) {
       return;
     }
-    boolean needsThird = now.isCut && now.group.places().get(2).votes();
+    boolean needsThird = now.hidden != Hidden.NONE && now.group.places().get(2).votes();
     if (!needsThird
         && now.group.nodes(Place::isUp).stream()
             .noneMatch(node -> isHarmful(now.group, node, now.isPaused))) {
