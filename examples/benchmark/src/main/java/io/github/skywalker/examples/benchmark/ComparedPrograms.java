@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class ComparedPrograms {
     options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of SOFAJRaft
     options.add("-D" + ETCD + "=" + etcd);
     Map<String, List<String>> programs = new LinkedHashMap<>();
-    programs.put(LIBRARY, program(ChildProcess.java(), options, own.getName()));
+    programs.put(LIBRARY, program(JavaProcess.command(), options, own.getName()));
     for (String peer : peers == null ? List.<String>of() : peers) {
       String main = known.get(peer);
       if (known.isEmpty()) {
@@ -92,7 +92,7 @@ final class ComparedPrograms {
       programs.put(
           peer,
           program(
-              ChildProcess.java(peerClassPath), options, getClass().getPackageName() + "." + main));
+              JavaProcess.command(peerClassPath), options, getClass().getPackageName() + "." + main));
     }
     return programs;
   }

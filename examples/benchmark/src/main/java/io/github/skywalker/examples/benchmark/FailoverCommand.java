@@ -4,9 +4,9 @@ import io.github.skywalker.examples.benchmark.failover.FailoverBenchmark;
 import io.github.skywalker.examples.benchmark.failover.WaitingClients;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Workload;
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.LoadedEndpoint;
 import io.github.skywalker.examples.benchmark.system.SkywalkerSystem;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class FailoverCommand implements Callable<Integer> {
     LimitMeter.checkIsDisk(data);
     measure(
         "skywalker",
-        ChildProcess.java(),
+        JavaProcess.command(),
         Main.class.getName(),
         "failover",
         "--managed=" + managed,
@@ -99,7 +99,7 @@ final class FailoverCommand implements Callable<Integer> {
       if (peer.isComplete()) {
         measure(
             peer.name(),
-            ChildProcess.java(Objects.requireNonNullElse(peerClassPath, "")),
+            JavaProcess.command(Objects.requireNonNullElse(peerClassPath, "")),
             peer.main());
       } else {
         System.out.println(peer.name() + " is left out: its failover is not measured.");

@@ -3,8 +3,8 @@ package io.github.skywalker.examples.benchmark;
 import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.meter.OutputFile;
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Deployment;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -240,7 +240,7 @@ final class TableCommand implements Callable<Integer> {
     if (ownThread) {
       options.add("-D" + Generator.OWN_THREAD + "=true");
     }
-    List<String> command = new ArrayList<>(ChildProcess.java(classPath));
+    List<String> command = new ArrayList<>(JavaProcess.command(classPath));
     if (mode == Workload.Mode.ONE_JVM) {
       command.addAll(options);
     } else {

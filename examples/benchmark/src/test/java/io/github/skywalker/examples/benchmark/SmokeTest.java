@@ -11,11 +11,11 @@ import io.github.skywalker.examples.benchmark.failover.FailoverBenchmark;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Deployment;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
 import io.github.skywalker.examples.benchmark.system.SkywalkerSystem;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -106,7 +106,7 @@ class SmokeTest {
 
   @Test
   void aManagedClusterAnswersAfterAKillAndTakesItsNodeBack() throws IOException {
-    List<String> node = new ArrayList<>(ChildProcess.java());
+    List<String> node = new ArrayList<>(JavaProcess.command());
     node.addAll(List.of(Main.class.getName(), "failover", "--managed=true", "node"));
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
 

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.ledger;
 import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.cluster.NodeLauncher;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -72,7 +73,7 @@ final class NodeProcesses implements AutoCloseable {
     System.out.println("Node " + node + " starts in zone " + zone + " at " + addressOf(node) + ".");
   }
 
-  private void reportExit(int node, Process ended) {
+  private void reportExit(int node, JavaProcess ended) {
     System.out.println(
         "Node "
             + node
@@ -84,7 +85,7 @@ final class NodeProcesses implements AutoCloseable {
   }
 
   /** Ends a node with SIGKILL. */
-  synchronized void kill(int node) throws InterruptedException {
+  synchronized void kill(int node) {
     System.out.println("Node " + node + (launcher.kill(node) ? " is killed." : " does not run."));
   }
 
@@ -132,7 +133,7 @@ final class NodeProcesses implements AutoCloseable {
   }
 
   private boolean allRun() {
-    return launcher.processes().values().stream().allMatch(Process::isAlive);
+    return launcher.processes().values().stream().allMatch(JavaProcess::isAlive);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.benchmark.locks.LockSystem.Contender;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.InputStreamReader;
@@ -77,7 +78,7 @@ public final class LockWorker {
 
   /** Returns the start of a command for a JVM with the class path and the options of this one. */
   public static List<String> sameJava() {
-    List<String> command = new ArrayList<>(ChildProcess.java());
+    List<String> command = new ArrayList<>(JavaProcess.command());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     return command;
   }

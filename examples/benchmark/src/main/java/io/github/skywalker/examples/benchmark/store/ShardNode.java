@@ -16,6 +16,7 @@ import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.FreePorts;
 import io.github.skywalker.examples.benchmark.system.ManagedNodes;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.paxos.PaxosNode;
@@ -47,7 +48,7 @@ public final class ShardNode {
     List<String> addresses = FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
     List<ChildProcess> nodes = new ArrayList<>();
     for (String address : addresses) {
-      List<String> command = new ArrayList<>(ChildProcess.java());
+      List<String> command = new ArrayList<>(JavaProcess.command());
       command.addAll(javaOptions);
       command.addAll(
           List.of(main.getName(), directory.resolve("node-" + nodes.size()).toString(), address));

@@ -12,6 +12,7 @@ import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
 import io.github.skywalker.examples.benchmark.system.FreePorts;
 import io.github.skywalker.examples.benchmark.system.SystemUnderTest;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -112,7 +113,7 @@ public final class StoreWorker implements Target {
     List<String> addresses =
         FreePorts.find(SystemUnderTest.NODES).stream().map(port -> "127.0.0.1:" + port).toList();
     for (int i = 0; i < addresses.size(); i++) {
-      List<String> command = new ArrayList<>(ChildProcess.java());
+      List<String> command = new ArrayList<>(JavaProcess.command());
       command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
       // A killed server leaves its copy of the native library of RocksDB behind.
       command.add("-Djava.io.tmpdir=" + directory);

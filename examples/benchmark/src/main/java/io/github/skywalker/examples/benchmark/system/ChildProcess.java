@@ -1,17 +1,12 @@
 package io.github.skywalker.examples.benchmark.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.github.skywalker.examples.service.process.Processes;
-import java.io.BufferedReader;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,26 +21,12 @@ public final class ChildProcess implements Closeable {
   public static final String TROUBLE = "trouble: ";
 
   private static final Duration LONGEST_END = Duration.ofMinutes(1);
-  private static final long LONGEST_TERMINATION_SECONDS = 5;
+  private static final Duration LONGEST_TERMINATION = Duration.ofSeconds(5);
 
-  private final Process process;
-  private final Writer in;
-  private final BufferedReader out;
+  private final JavaProcess process;
 
-  private ChildProcess(Process process) {
+  private ChildProcess(JavaProcess process) {
     this.process = process;
-    this.in = new OutputStreamWriter(process.getOutputStream(), UTF_8);
-    this.out = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
-  }
-
-  /** Returns the start of a command: a JVM with the class path of this one. */
-  public static List<String> java() {
-    return java(System.getProperty("java.class.path"));
-  }
-
-  /** Returns the start of a command: a JVM with the given class path. */
-  public static List<String> java(String classPath) {
-    return List.of(Processes.java(), "-cp", classPath);
   }
 
   /** Returns the answer that reports a failure. */
@@ -55,9 +36,7 @@ public final class ChildProcess implements Closeable {
 
   /** Starts a process, and waits until it is ready. */
   public static ChildProcess start(List<String> command) throws IOException {
-    ChildProcess child =
-        new ChildProcess(
-            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    ChildProcess child = new ChildProcess(JavaProcess.start(command, Map.of(), Redirect.INHERIT));
     try {
       String first = child.read();
       if (!first.equals(READY)) {
@@ -73,8 +52,7 @@ public final class ChildProcess implements Closeable {
 
   /** Sends a line, and waits for the answer. */
   public String ask(String line) throws IOException {
-    in.write(line + "\n");
-    in.flush();
+    process.input().append(line + "\n").flush();
     return read();
   }
 
@@ -104,7 +82,7 @@ public final class ChildProcess implements Closeable {
   }
 
   private String read() throws IOException {
-    String answer = out.readLine();
+    String answer = process.output().readLine();
     if (answer == null) {
       throw new IOException("A child process has exited unexpectedly; see its output.");
     }
@@ -116,12 +94,12 @@ public final class ChildProcess implements Closeable {
 
   /** Ends the standard input, so that the process exits. */
   void endInput() throws IOException {
-    in.close();
+    process.input().close();
   }
 
   /** Stops the process with SIGSTOP. */
   public void pause() throws IOException {
-    Processes.signal(process, "STOP");
+    process.signal("STOP");
   }
 
   /**
@@ -129,30 +107,23 @@ public final class ChildProcess implements Closeable {
    * their shutdown hooks, which remove shared memory.
    */
   public synchronized void terminate() {
-    List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
-    all.add(process.toHandle());
-    for (ProcessHandle each : all) {
-      each.destroy();
-      each.onExit().completeOnTimeout(each, LONGEST_TERMINATION_SECONDS, TimeUnit.SECONDS).join();
-      each.destroyForcibly();
-    }
-    kill();
+    process.terminateWithDescendants(LONGEST_TERMINATION);
   }
 
   /** Kills the process, and waits until it has exited. */
   public void kill() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 
   @Override
   public void close() throws IOException {
     try {
-      if (!Processes.stopsAtEndOfInput(process, LONGEST_END)) {
-        process.destroyForcibly();
+      if (!process.stopsAtEndOfInput(LONGEST_END)) {
+        process.sendKill();
         throw new IOException("A child process did not exit in time, and was killed.");
       }
     } catch (InterruptedException e) {
-      process.destroyForcibly();
+      process.sendKill();
       Thread.currentThread().interrupt();
     }
   }

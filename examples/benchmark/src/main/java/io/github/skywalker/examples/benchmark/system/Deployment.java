@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark.system;
 
 import io.github.skywalker.examples.benchmark.load.Workload;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
 
   private static ChildProcess startProcess(Class<?> main, List<String> javaOptions)
       throws IOException {
-    List<String> command = new ArrayList<>(ChildProcess.java());
+    List<String> command = new ArrayList<>(JavaProcess.command());
     command.addAll(javaOptions);
     String options = System.getProperty(NODE_OPTIONS, "");
     if (!options.isEmpty()) {

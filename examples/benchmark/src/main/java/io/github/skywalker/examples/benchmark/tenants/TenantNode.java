@@ -4,6 +4,7 @@ import io.github.skywalker.examples.benchmark.meter.LiveHeap;
 import io.github.skywalker.examples.benchmark.meter.ProcessorMeter;
 import io.github.skywalker.examples.benchmark.meter.ProcessorTimes;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class TenantNode implements Closeable {
 
   /** Starts a node with the main class, the class path and the options of this JVM. */
   TenantNode(Class<?> main, int index, List<String> addresses, Path directory) throws IOException {
-    List<String> command = new ArrayList<>(ChildProcess.java());
+    List<String> command = new ArrayList<>(JavaProcess.command());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.addAll(
         List.of(

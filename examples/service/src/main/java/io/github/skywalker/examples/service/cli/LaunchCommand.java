@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.service.cli;
 
-import io.github.skywalker.examples.service.process.Processes;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -44,7 +44,7 @@ public final class LaunchCommand {
   /** Returns the command for a child process with the same JVM and class path. */
   public static List<String> command(List<String> words) {
     List<String> command = new ArrayList<>();
-    command.add(Processes.java());
+    command.add(JavaProcess.java());
     String options = System.getProperty(NODE_OPTIONS_PROPERTY);
     String classPath = System.getProperty("java.class.path");
     command.addAll(

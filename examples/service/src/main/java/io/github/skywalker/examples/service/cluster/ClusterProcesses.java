@@ -3,6 +3,7 @@ package io.github.skywalker.examples.service.cluster;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class ClusterProcesses {
     return words;
   }
 
-  private void reportExit(int node, Process ended) {
+  private void reportExit(int node, JavaProcess ended) {
     out.printf(
         "Node %d (process %d) has exited with code %d. The last line of its log %s:%n  %s%nThe"
             + " cluster works as long as a majority of its nodes runs. To start the node again,"
@@ -109,7 +110,7 @@ public final class ClusterProcesses {
   }
 
   private boolean isAnyAlive() {
-    return launcher.processes().values().stream().anyMatch(Process::isAlive);
+    return launcher.processes().values().stream().anyMatch(JavaProcess::isAlive);
   }
 
   private void describe() {

@@ -1,8 +1,11 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.cli.LaunchCommand;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.paxos.tool.ServerLifetime;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,7 +13,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -19,13 +21,14 @@ import java.util.function.Consumer;
  */
 public final class NodeLauncher implements AutoCloseable {
 
-  private static final int STOP_SECONDS = 15;
+  /** The time in which a node can hand its groups over, before it is killed. */
+  private static final Duration LONGEST_STOP = Duration.ofSeconds(15);
 
   private final ClusterPlan plan;
   private final Map<String, String> environment;
 
   /** The processes that were started, and are not meant to exit. */
-  private final SortedMap<Integer, Process> processes = new ConcurrentSkipListMap<>();
+  private final SortedMap<Integer, JavaProcess> processes = new ConcurrentSkipListMap<>();
 
   /** Creates a launcher, whose nodes get further environment variables. */
   public NodeLauncher(ClusterPlan plan, Map<String, String> environment) {
@@ -40,17 +43,13 @@ public final class NodeLauncher implements AutoCloseable {
    * @return a future that completes after the exit and that call
    */
   public synchronized CompletableFuture<Void> start(
-      int node, List<String> arguments, Consumer<Process> onFailure) throws IOException {
+      int node, List<String> arguments, Consumer<JavaProcess> onFailure) throws IOException {
     List<String> words = new ArrayList<>(arguments);
     // The standard input of the node is a pipe from this process. It ends when this process exits,
     // even if it is killed. Then the node stops.
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    ProcessBuilder builder =
-        new ProcessBuilder(LaunchCommand.command(words))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(plan.logOf(node).toFile()));
-    builder.environment().putAll(environment);
-    Process process = builder.start();
+    Redirect log = Redirect.appendTo(plan.logOf(node).toFile());
+    JavaProcess process = JavaProcess.startWithLog(LaunchCommand.command(words), environment, log);
     processes.put(node, process);
     return process
         .onExit()
@@ -63,50 +62,39 @@ public final class NodeLauncher implements AutoCloseable {
   }
 
   /** Returns a view of the nodes that should run. It includes those that have failed. */
-  public SortedMap<Integer, Process> processes() {
+  public SortedMap<Integer, JavaProcess> processes() {
     return Collections.unmodifiableSortedMap(processes);
   }
 
   /** Whether a node should run, and its process is alive. */
   public boolean runs(int node) {
-    Process process = processes.get(node);
+    JavaProcess process = processes.get(node);
     return process != null && process.isAlive();
   }
 
   /** Ends a node with SIGKILL, and waits until it has exited. Returns false if it did not run. */
-  public synchronized boolean kill(int node) throws InterruptedException {
-    Process process = processes.remove(node);
+  public synchronized boolean kill(int node) {
+    JavaProcess process = processes.remove(node);
     if (process == null || !process.isAlive()) {
       return false;
     }
-    process.destroyForcibly().waitFor();
+    process.kill();
     return true;
   }
 
   /** Stops a node if it runs, and waits until it has exited. */
   public synchronized void stop(int node) {
-    Process process = processes.remove(node);
+    JavaProcess process = processes.remove(node);
     if (process != null) {
-      end(List.of(process));
+      JavaProcess.terminate(List.of(process), LONGEST_STOP);
     }
   }
 
   /** Stops all nodes at the same time, and waits until they have exited. */
   @Override
   public synchronized void close() {
-    List<Process> all = List.copyOf(processes.values());
+    List<JavaProcess> all = List.copyOf(processes.values());
     processes.clear();
-    end(all);
-  }
-
-  /** Lets nodes hand their groups over, and kills those that take too long. */
-  private static void end(List<Process> all) {
-    all.forEach(Process::destroy);
-    CompletableFuture.allOf(all.stream().map(Process::onExit).toArray(CompletableFuture<?>[]::new))
-        .thenApply(exited -> true)
-        .completeOnTimeout(false, STOP_SECONDS, TimeUnit.SECONDS)
-        .join();
-    all.forEach(Process::destroyForcibly);
-    all.forEach(process -> process.onExit().join());
+    JavaProcess.terminate(all, LONGEST_STOP);
   }
 }

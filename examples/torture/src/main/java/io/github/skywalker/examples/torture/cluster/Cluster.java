@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.torture.cluster;
 
-import io.github.skywalker.examples.service.process.Processes;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.examples.torture.node.MasterReport;
 import io.github.skywalker.examples.torture.node.NodeOutput;
 import java.io.IOException;
@@ -184,7 +184,7 @@ public final class Cluster {
   /** Returns the first words of the command for any JVM that runs the service. */
   public static List<String> java(RunSettings settings) {
     return List.of(
-        Processes.java(),
+        JavaProcess.java(),
         "-Xmx" + settings.service().heapMebibytes() + "m",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",

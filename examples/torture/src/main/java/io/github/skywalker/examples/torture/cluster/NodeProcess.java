@@ -2,11 +2,12 @@ package io.github.skywalker.examples.torture.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.skywalker.examples.service.process.Processes;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ public final class NodeProcess {
   private static final String END_OF_THREADS = "JNI global refs";
 
   private final int node;
-  private final Process process;
+  private final JavaProcess process;
   private final PrintStream log;
   private final CountDownLatch ready = new CountDownLatch(1);
   private final CountDownLatch threadsLogged = new CountDownLatch(1);
@@ -57,10 +58,8 @@ public final class NodeProcess {
       Predicate<String> listener)
       throws IOException {
     this.node = node;
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().putAll(environment);
     this.log = new PrintStream(new FileOutputStream(logFile.toFile(), true), true, UTF_8);
-    this.process = builder.start();
+    this.process = JavaProcess.start(command, environment, Redirect.PIPE);
     Consumer<String> anyLine =
         line -> {
           findCrash(line);
@@ -74,8 +73,8 @@ public final class NodeProcess {
             threadsLogged.countDown();
           }
         };
-    startReader(process.inputReader(UTF_8), anyLine);
-    startReader(process.errorReader(UTF_8), anyLine.andThen(this::remember));
+    startReader(process.output(), anyLine);
+    startReader(process.errors(), anyLine.andThen(this::remember));
   }
 
   private void startReader(BufferedReader stream, Consumer<String> receiver) {
@@ -153,19 +152,18 @@ public final class NodeProcess {
   public void kill() {
     if (process.isAlive()) {
       request = Exit.Request.KILL;
-      // Unlike the method of Process, this one leaves the unread output in the pipes.
-      process.toHandle().destroyForcibly();
+      process.sendKill();
     }
   }
 
   /** Waits until a killed process has exited. */
   public void awaitEnd() throws InterruptedException {
-    process.waitFor();
+    process.awaitExit();
   }
 
   /** Waits until the process has exited and its output is read, and returns how it has ended. */
   Exit exit() throws InterruptedException {
-    int code = process.waitFor();
+    int code = process.awaitExit();
     openStreams.await();
     synchronized (this) {
       return new Exit(code, request, crash, List.copyOf(lastLines));
@@ -180,7 +178,7 @@ public final class NodeProcess {
     if (process.isAlive()) {
       request = Exit.Request.STOP;
     }
-    if (Processes.stopsAtEndOfInput(process, Duration.ofMillis(millis))) {
+    if (process.stopsAtEndOfInput(Duration.ofMillis(millis))) {
       return true;
     }
     kill();
@@ -194,7 +192,7 @@ public final class NodeProcess {
    * @param name STOP, CONT or QUIT
    */
   public void signal(String name) throws IOException {
-    Processes.signal(process, name);
+    process.signal(name);
   }
 
   @Override

@@ -2,16 +2,19 @@ package io.github.skywalker.examples.torture.service;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Exit;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
@@ -28,23 +31,20 @@ public record ProgramRuns(
     Results results) {
   private static final int LIMIT_MINUTES = 10;
 
-  public Process start(String... arguments) throws IOException {
+  public JavaProcess start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(Cluster.java(settings));
     Path temporary = Files.createDirectories(settings.directory().resolve(program + ".tmp"));
     command.add("-Djava.io.tmpdir=" + temporary);
     command.addAll(launch);
     command.addAll(List.of(arguments));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(log(arguments[0]).toFile())
-        .start();
+    return JavaProcess.startWithLog(command, Map.of(), Redirect.to(log(arguments[0]).toFile()));
   }
 
   private Path log(String command) {
     return settings.directory().resolve(program + "-" + command + ".log");
   }
 
-  public Exit exit(Process ended, String command) throws IOException {
+  public Exit exit(JavaProcess ended, String command) throws IOException {
     return Exit.of(ended.exitValue(), Files.readAllLines(log(command), ISO_8859_1));
   }
 
@@ -55,14 +55,14 @@ public record ProgramRuns(
    */
   public void runToEnd(String... arguments) throws IOException, InterruptedException {
     String name = program + " " + arguments[0];
-    Process process = start(arguments);
+    JavaProcess process = start(arguments);
     try {
-      if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
+      if (!process.exitsWithin(Duration.ofMinutes(LIMIT_MINUTES))) {
         results.wrong(name + " has not ended within " + LIMIT_MINUTES + " minutes");
         throw new IOException(name + " does not end");
       }
     } finally {
-      process.destroyForcibly().onExit().join();
+      process.kill();
     }
     if (process.exitValue() != 0) {
       Exit exit = exit(process, arguments[0]);

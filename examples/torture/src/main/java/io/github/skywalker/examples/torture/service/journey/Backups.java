@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.torture.service.journey;
 
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.FileTrees;
@@ -90,7 +91,7 @@ final class Backups implements Background.Activity {
     String files = "--data=" + settings.directory().resolve(CLUSTER);
     String name = "--cluster=" + CLUSTER;
     commands.runToEnd("restore", "--from=" + backup.directory(), name, "--id=1", node, files);
-    Process server =
+    JavaProcess server =
         commands.start(
             "server",
             name,
@@ -110,7 +111,7 @@ final class Backups implements Background.Activity {
         results.wrong(
             "the restored server has exited unexpectedly, with " + commands.exit(server, "server"));
       }
-      server.destroyForcibly().waitFor();
+      server.kill();
     }
   }
 

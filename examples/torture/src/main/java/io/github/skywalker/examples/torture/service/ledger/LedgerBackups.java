@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.service.ledger;
 
 import io.github.skywalker.client.Client;
+import io.github.skywalker.examples.service.process.JavaProcess;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.FileTrees;
@@ -96,7 +97,7 @@ final class LedgerBackups implements Background.Activity {
     String data = "--data=" + settings.directory().resolve(name);
     tool.runToEnd(
         "restore-managed", "--from=" + backup.directory(), "--nodes=" + node + "=a", address, data);
-    Process server =
+    JavaProcess server =
         ledger.start(
             "server", address, "--zone=a", "--join=" + node, data, ServerJar.STOP_AT_END_OF_INPUT);
     try (Client client = Client.builder(node).start()) {
@@ -104,7 +105,7 @@ final class LedgerBackups implements Background.Activity {
         transfers.get(i).audit(name, client, backup.received().get(i));
       }
     } finally {
-      server.destroyForcibly().waitFor();
+      server.kill();
     }
   }
 
