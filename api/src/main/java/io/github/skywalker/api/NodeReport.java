@@ -122,7 +122,7 @@ public record NodeReport(
     REFUSES,
     /** The state machines of the node lag behind the group. */
     LAGS,
-    /** A kind that only a later version knows. */
+    /** Another kind, such as a machine that hangs, or one that only a later version knows. */
     OTHER,
     /** Another node holds a different value than this one has executed. */
     DISPUTED

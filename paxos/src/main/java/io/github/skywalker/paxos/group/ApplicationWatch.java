@@ -32,6 +32,9 @@ final class ApplicationWatch {
   /** Leaves the other members the time to report that the same call hangs for them too. */
   private static final long HAND_OVER_NANOS = LOG_DELAY_NANOS + MAX_DELAY_NANOS;
 
+  /** A shorter hang leaves the node ready, so that one slow query does not take it out. Rule I8. */
+  private static final long UNREADY_NANOS = 10_000_000_000L;
+
   private final GroupOptions options;
   private final Applier applier;
   private final Proposals proposals;
@@ -83,8 +86,9 @@ final class ApplicationWatch {
     }
     blocked = Math.max(blocked, parts.reads().blockedNanos());
     boolean hangs = blocked > LOG_DELAY_NANOS && !applier.isLoading();
-    if (hangs != parts.status().hangs()) {
-      parts.status().setHangs(hangs);
+    boolean hasChanged = hangs != parts.status().hangs();
+    parts.status().setHangs(hangs, hangs && blocked > UNREADY_NANOS);
+    if (hasChanged) {
       isHandOverLogged = false;
       parts.announce().run();
     }

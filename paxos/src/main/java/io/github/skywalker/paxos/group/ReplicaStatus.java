@@ -22,6 +22,7 @@ public final class ReplicaStatus {
   private volatile GroupView view;
   private volatile long coveredUpTo;
   private volatile boolean hangs;
+  private volatile boolean hangsForLong;
 
   ReplicaStatus(Replica replica, Grants grants, Clock clock, LifeLoop life) {
     this.lease = replica.lease();
@@ -87,7 +88,13 @@ public final class ReplicaStatus {
     return hangs;
   }
 
-  void setHangs(boolean present) {
+  /** Whether the call that {@link #hangs} has lasted too long for a node that is ready. */
+  public boolean hangsForLong() {
+    return hangsForLong;
+  }
+
+  void setHangs(boolean present, boolean isLong) {
     hangs = present;
+    hangsForLong = isLong;
   }
 }

@@ -67,6 +67,7 @@ public record Symptoms(
           Fault.NO_FORMAT, storage.directory().awaitsFormat() && view.founding().contains(self()));
       note.accept(Fault.NO_TIME, storage.allowsTime() && group.awaitsTime());
       note.accept(Fault.NO_VERSIONS, group.awaitsVersions());
+      note.accept(Fault.HANGS, group.status().hangsForLong() && facts.has(ReplicaFacts::executes));
     }
     return found;
   }
@@ -146,6 +147,7 @@ public record Symptoms(
       case NO_VERSIONS -> "the new group is about to rise to the versions of its machines";
       case NO_FULL_MEMBER -> "no full member works, and a witness cannot lead";
       case LAGS -> "this node has not caught up yet";
+      case HANGS -> "a call of a machine has not returned here, while another member executes";
       case MISSED ->
           "the group cannot spare another member, because this replica does not work: "
               + Objects.requireNonNullElse(

@@ -25,6 +25,8 @@ public final class Readiness {
     NO_VERSIONS(ProblemKind.LAGS),
     NO_FULL_MEMBER(ProblemKind.NO_MASTER),
     LAGS(ProblemKind.LAGS),
+    /** A machine has hung for a long time, while another member executes. */
+    HANGS(ProblemKind.OTHER),
     /** See {@link GroupFacts#misses}. */
     MISSED(ProblemKind.REFUSES);
 
