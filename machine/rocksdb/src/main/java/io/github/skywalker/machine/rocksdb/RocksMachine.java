@@ -56,7 +56,7 @@ public abstract class RocksMachine<C, Q, R>
   private static final long MAX_PENDING_BYTES = 16 << 20;
 
   private final TypedMachine<C, Q, R> typed;
-  private final Optional<Takeover> takeover;
+  private final Optional<MachineReplacement> replacement;
   private final DeferredCommits commits;
 
   private final Codecs<C, Q, R> codecs;
@@ -86,12 +86,12 @@ public abstract class RocksMachine<C, Q, R>
    */
   protected RocksMachine(
       RocksDatabase database, Codecs<C, Q, R> codecs, EarlierCheckpoints earlier) {
-    this(database, codecs, Optional.of(new Takeover(requireNonNull(earlier, "earlier"))));
+    this(database, codecs, Optional.of(new MachineReplacement(requireNonNull(earlier, "earlier"))));
   }
 
   private RocksMachine(
-      RocksDatabase database, Codecs<C, Q, R> codecs, Optional<Takeover> takeover) {
-    this.takeover = takeover;
+      RocksDatabase database, Codecs<C, Q, R> codecs, Optional<MachineReplacement> replacement) {
+    this.replacement = replacement;
     this.wakesUp = overrides("wakeUpTime", KeyValueReader.class);
     checkState(
         wakesUp == overrides("wakeUp", Instant.class, KeyValueStore.class, Effects.class),
@@ -216,7 +216,7 @@ public abstract class RocksMachine<C, Q, R>
 
   /** The earlier machine on other replicas would not refuse such a command for a full disk. */
   private boolean isSharedWithEarlierMachine(Execution execution) {
-    return takeover.isPresent() && execution.version() <= takeover.get().earlier().lastVersion();
+    return replacement.isPresent() && execution.version() <= replacement.get().earlier().lastVersion();
   }
 
   @Override
@@ -260,7 +260,7 @@ public abstract class RocksMachine<C, Q, R>
         limitPendingChanges(database);
         outputs.accept(executeOne(execution));
       }
-      takeover.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
+      replacement.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
       database.requireUsable(); // A command may have caught a failure of the disk.
       commits.onExecuted(instance, executions.get(0).isDiskFull());
     } catch (Exception | Error failure) {
@@ -475,15 +475,15 @@ public abstract class RocksMachine<C, Q, R>
         "%s is in the middle of an instance. A machine that wraps this one must pass afterWakeUp"
             + " on",
         database);
-    return isTakingOver() ? takeover.orElseThrow().capture(database) : database.capture();
+    return isTakingOver() ? replacement.orElseThrow().capture(database) : database.capture();
   }
 
   private void load(Path checkpoint) throws IOException {
-    if (takeover.isEmpty() || RocksDatabase.isCheckpoint(checkpoint)) {
+    if (replacement.isEmpty() || RocksDatabase.isCheckpoint(checkpoint)) {
       use(database.restore(checkpoint));
     } else {
       use(database.clear());
-      takeover.get().load(checkpoint, database);
+      replacement.get().load(checkpoint, database);
     }
   }
 
@@ -496,7 +496,7 @@ public abstract class RocksMachine<C, Q, R>
 
   /** Returns whether other replicas may still run the earlier machine. */
   private boolean isTakingOver() {
-    return takeover.isPresent() && takeover.get().isPending(database);
+    return replacement.isPresent() && replacement.get().isPending(database);
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The steps by which a {@link RocksMachine} replaces an earlier machine. Thread: apply loop. */
-record Takeover(EarlierCheckpoints earlier) {
+record MachineReplacement(EarlierCheckpoints earlier) {
 
   /**
    * The key that exists once the earlier machine can no longer run the group. It is stored, because
@@ -57,7 +57,7 @@ record Takeover(EarlierCheckpoints earlier) {
         Iterable<List<Row>> pages = () -> pages(snapshot).iterator();
         try {
           earlier.write(
-              Iterables.transform(Iterables.concat(pages), Takeover::withoutPrefix), directory);
+              Iterables.transform(Iterables.concat(pages), MachineReplacement::withoutPrefix), directory);
         } catch (UncheckedIOException failure) {
           throw requireNonNull(failure.getCause());
         }

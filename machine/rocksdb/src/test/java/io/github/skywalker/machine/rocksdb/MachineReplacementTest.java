@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a machine that replaces one whose checkpoint is a file with a line for each key. */
-class TakeoverTest {
+class MachineReplacementTest {
   private static final int EARLIER = 2;
   private static final byte[] VALUE = new byte[4096];
 
