@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "tables",
     mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description =
         "Compares records and tables with hand-written bytes, under the workloads of YCSB. Both"
             + " have shards in the same three processes, and take turns.")
@@ -39,7 +38,7 @@ final class TablesCommand implements Callable<Integer> {
   @Option(
       names = "--window",
       paramLabel = "N",
-      description = "operations that one thread keeps in flight; 0 for the threads of YCSB")
+      description = "operations that one thread keeps in flight; 0 for the threads of YCSB; default ${DEFAULT-VALUE}")
   private int window = 0;
 
   @Override

@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ycsb",
     mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description =
         "Runs the workloads A, B and C of YCSB on records and tables in shards, and on other"
             + " stores. Each system has three servers.")

@@ -31,37 +31,37 @@ import picocli.CommandLine.Option;
 final class YcsbRounds {
   @Mixin final ComparedPrograms programs = new ComparedPrograms();
 
-  @Option(names = "--records", paramLabel = "N", description = "rows of 10 fields of 100 bytes")
+  @Option(names = "--records", paramLabel = "N", description = "rows of 10 fields of 100 bytes; default ${DEFAULT-VALUE}")
   private int records = 50_000;
 
-  @Option(names = "--threads", paramLabel = "N", description = "threads of YCSB's client")
+  @Option(names = "--threads", paramLabel = "N", description = "threads of YCSB's client; default ${DEFAULT-VALUE}")
   private int threads = 128;
 
-  @Option(names = "--shards", paramLabel = "N", description = "shards of the library")
+  @Option(names = "--shards", paramLabel = "N", description = "shards of the library; default ${DEFAULT-VALUE}")
   private int shards;
 
   @Option(
       names = "--state",
       paramLabel = "STATE",
       split = ",",
-      description = "places of the library's rows: memory, rocksdb")
+      description = "places of the library's rows: memory, rocksdb; default ${DEFAULT-VALUE}")
   private List<State> states = List.of(State.values());
 
   @Option(
       names = "--warmup",
       paramLabel = "TIME",
       defaultValue = "90s",
-      description = "load on each system before its first round")
+      description = "load on each system before its first round; default ${DEFAULT-VALUE}")
   private Duration warmup = Duration.ZERO;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
       defaultValue = "2s",
-      description = "length of each measurement")
+      description = "length of each measurement; default ${DEFAULT-VALUE}")
   private Duration duration = Duration.ZERO;
 
-  @Option(names = "--rounds", paramLabel = "N", description = "measurements of each workload")
+  @Option(names = "--rounds", paramLabel = "N", description = "measurements of each workload; default ${DEFAULT-VALUE}")
   private int rounds = 5;
 
   YcsbRounds(int defaultShards) {

@@ -1,10 +1,14 @@
 package io.github.skywalker.examples.benchmark;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the command line refuses options. */
 class MainTest {
@@ -32,6 +36,15 @@ class MainTest {
         "--flame-graph must name a file in a directory that exists; got .",
         "run",
         "--flame-graph=.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ycsb, 90s", "tables, 90s", "queries, 90s", "shards, 70s"})
+  void theHelpShowsEachDefaultOnce(String command, String warmup) {
+    String help = requireNonNull(Main.program().getSubcommands().get(command)).getUsageMessage();
+
+    assertEquals(1, Pattern.compile("benchmark-\\s*data").matcher(help).results().count(), help);
+    assertEquals(1, Pattern.compile(warmup).matcher(help).results().count(), help);
   }
 
   @Test
