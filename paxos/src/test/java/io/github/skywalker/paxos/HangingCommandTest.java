@@ -62,7 +62,8 @@ final class HangingCommandTest {
   @Test
   @Tag("extended")
   void aLongHangMakesANodeUnreadyOnlyWhileAnotherMemberExecutes() throws Exception {
-    List<GatedMachine> gates = IntStream.range(0, 3).mapToObj(place -> new GatedMachine("execute")).toList();
+    List<GatedMachine> gates =
+        IntStream.range(0, 3).mapToObj(place -> new GatedMachine("execute")).toList();
     for (int place = 0; place < 3; place++) {
       GatedMachine gate = gates.get(place);
       release(group -> group.machine(gate));

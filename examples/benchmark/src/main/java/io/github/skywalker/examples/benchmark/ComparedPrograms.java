@@ -92,7 +92,9 @@ final class ComparedPrograms {
       programs.put(
           peer,
           program(
-              JavaProcess.command(peerClassPath), options, getClass().getPackageName() + "." + main));
+              JavaProcess.command(peerClassPath),
+              options,
+              getClass().getPackageName() + "." + main));
     }
     return programs;
   }

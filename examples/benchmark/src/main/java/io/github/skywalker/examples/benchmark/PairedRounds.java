@@ -41,13 +41,20 @@ final class PairedRounds {
       paramLabel = "OPTIONS",
       split = " ",
       defaultValue = "-Xms768m -Xmx768m -XX:+AlwaysPreTouch",
-      description = "options for the JVMs of the nodes, separated by spaces; default ${DEFAULT-VALUE}")
+      description =
+          "options for the JVMs of the nodes, separated by spaces; default ${DEFAULT-VALUE}")
   private List<String> javaOptions = List.of();
 
-  @Option(names = "--shards", paramLabel = "N", description = "number of shards; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "number of shards; default ${DEFAULT-VALUE}")
   int shards = 64;
 
-  @Option(names = "--window", paramLabel = "N", description = "calls in flight; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--window",
+      paramLabel = "N",
+      description = "calls in flight; default ${DEFAULT-VALUE}")
   int window = 1024;
 
   @Option(

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -28,7 +28,10 @@ final class ShardsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private PairedRounds rounds = new PairedRounds(60);
 
-  @Option(names = "--tenants", paramLabel = "N", description = "number of keys; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--tenants",
+      paramLabel = "N",
+      description = "number of keys; default ${DEFAULT-VALUE}")
   private int tenants = 1_000_000;
 
   @Option(
@@ -57,7 +60,8 @@ final class ShardsCommand implements Callable<Integer> {
     rounds.warmUp(warmup, List.of(pair));
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "%-8s %s%n", state.name().toLowerCase(Locale.ROOT), rounds.compare("shards", "groups", pair));
+        "%-8s %s%n",
+        state.name().toLowerCase(Locale.ROOT), rounds.compare("shards", "groups", pair));
     out.flush();
   }
 }

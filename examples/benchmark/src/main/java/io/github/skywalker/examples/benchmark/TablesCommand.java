@@ -38,7 +38,9 @@ final class TablesCommand implements Callable<Integer> {
   @Option(
       names = "--window",
       paramLabel = "N",
-      description = "operations that one thread keeps in flight; 0 for the threads of YCSB; default ${DEFAULT-VALUE}")
+      description =
+          "operations that one thread keeps in flight; 0 for the threads of YCSB; default"
+              + " ${DEFAULT-VALUE}")
   private int window = 0;
 
   @Override

@@ -31,13 +31,22 @@ import picocli.CommandLine.Option;
 final class YcsbRounds {
   @Mixin final ComparedPrograms programs = new ComparedPrograms();
 
-  @Option(names = "--records", paramLabel = "N", description = "rows of 10 fields of 100 bytes; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--records",
+      paramLabel = "N",
+      description = "rows of 10 fields of 100 bytes; default ${DEFAULT-VALUE}")
   private int records = 50_000;
 
-  @Option(names = "--threads", paramLabel = "N", description = "threads of YCSB's client; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "threads of YCSB's client; default ${DEFAULT-VALUE}")
   private int threads = 128;
 
-  @Option(names = "--shards", paramLabel = "N", description = "shards of the library; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "shards of the library; default ${DEFAULT-VALUE}")
   private int shards;
 
   @Option(
@@ -61,7 +70,10 @@ final class YcsbRounds {
       description = "length of each measurement; default ${DEFAULT-VALUE}")
   private Duration duration = Duration.ZERO;
 
-  @Option(names = "--rounds", paramLabel = "N", description = "measurements of each workload; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "measurements of each workload; default ${DEFAULT-VALUE}")
   private int rounds = 5;
 
   YcsbRounds(int defaultShards) {

@@ -57,7 +57,8 @@ record MachineReplacement(EarlierCheckpoints earlier) {
         Iterable<List<Row>> pages = () -> pages(snapshot).iterator();
         try {
           earlier.write(
-              Iterables.transform(Iterables.concat(pages), MachineReplacement::withoutPrefix), directory);
+              Iterables.transform(Iterables.concat(pages), MachineReplacement::withoutPrefix),
+              directory);
         } catch (UncheckedIOException failure) {
           throw requireNonNull(failure.getCause());
         }

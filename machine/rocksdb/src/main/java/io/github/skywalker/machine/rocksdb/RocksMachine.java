@@ -216,7 +216,8 @@ public abstract class RocksMachine<C, Q, R>
 
   /** The earlier machine on other replicas would not refuse such a command for a full disk. */
   private boolean isSharedWithEarlierMachine(Execution execution) {
-    return replacement.isPresent() && execution.version() <= replacement.get().earlier().lastVersion();
+    return replacement.isPresent()
+        && execution.version() <= replacement.get().earlier().lastVersion();
   }
 
   @Override
