@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts of releases that throw, to ephemeral nodes. Rules G26, G27, J13. */
@@ -243,6 +244,44 @@ final class EphemeralReleasesTest {
 
     assertMembers(4, 1, 2);
     assertEquals(1, lab.read(4));
+  }
+
+  /** The move to the faulty node cannot end, and a group has only one move. */
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void aFaultySpareOfAShrunkGroupHoldsNoCorrectedNodeUp(boolean rebuilds, boolean isSpareFirst)
+      throws IOException {
+    Node spare;
+    if (rebuilds) {
+      lab.close();
+      lab = FaultyCounters.ephemeralWithWholeLogs(lab.cluster.dataDirectory(0).resolve("second"));
+      lab.unloading.add(3);
+      HookedWorld world = new HookedWorld();
+      world.loses = message -> message.getGroup() == lab.group && message.hasMachinesTold();
+      lab.cluster.worlds.put(3, world);
+      lab.cluster.stop(2);
+      spare = start(3);
+      lab.await(3, GroupReport.State.SERVING);
+      lab.beginDispute(0, 101);
+      assertEquals(Status.OK, lab.resolve(1, 1).status());
+      lab.await(3, GroupReport.State.REBUILDING);
+      world.loses = message -> false;
+    } else {
+      lab.write("x", 100);
+      lab.unloading.add(3);
+      letAllWait();
+      lab.cluster.stop(2);
+      spare = start(3);
+    }
+    assertStaysUnready(spare, "this node is new");
+    assertMembers(0, 1);
+
+    awaitReady(start(4));
+
+    lab.cluster.stop(isSpareFirst ? 3 : 0);
+    Wait.seconds(10).until(() -> lab.report(1).membership().contains(lab.cluster.id(4)));
+    lab.await(4, GroupReport.State.SERVING);
+    assertEquals(101, lab.read(4));
   }
 
   @Test

@@ -291,11 +291,17 @@ final class Arrival {
   private boolean hasFreePlace(CatalogGroup row, GroupFacts facts) {
     int members = row.getMembersCount();
     if (!view.isWitness(view.self())) {
-      return members < wanted(row);
+      return members < wanted(row) && !isHeldByOtherTarget(row, facts);
     }
     return row.getMove().getTo() == view.self()
         || (members < wanted(row)
             && facts.nodes(ReplicaFacts::isWitness).size() < WitnessBounds.most(members + 1));
+  }
+
+  /** That move may never end, and only the rollout removes a faulty target. Rule J15. */
+  private boolean isHeldByOtherTarget(CatalogGroup row, GroupFacts facts) {
+    int target = row.getMove().getTo();
+    return isEphemeral && target != 0 && target != view.self() && facts.on(target).hasStopped();
   }
 
   /** While moves are paused, a node that can return from a stop does not wait for growth. */

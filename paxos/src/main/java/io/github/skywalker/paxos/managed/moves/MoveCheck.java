@@ -77,7 +77,9 @@ record MoveCheck(CatalogGroup group, GroupFacts facts, Map<Integer, Site> sites)
     if (sourceLeaves() || group.getFailedList().contains(from)) {
       return false;
     }
-    return (losesVote() && facts.has(each -> each.copy().isImpaired()))
+    boolean mayNeverEnd =
+        facts.has(each -> each.copy().isImpaired()) || facts.on(group.getMove().getTo()).hasStopped();
+    return (losesVote() && mayNeverEnd)
         || (facts.has(each -> each.node() == from && each.isWitness())
             && facts.has(each -> each.node() != from && !each.isUp() && each.isGone()));
   }
