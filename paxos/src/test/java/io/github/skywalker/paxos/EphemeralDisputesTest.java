@@ -15,8 +15,10 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.protocol.life.Remedy;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -352,6 +354,66 @@ final class EphemeralDisputesTest {
     awaitHealth(corrected, "the states of the replicas differ");
     Wait.slowly(5, "no wrong advice")
         .throughout(() -> !corrected.health().toString().contains("Start the members"));
+  }
+
+  /** The members have passed the last checkpoint of the follower, so they cannot take that. */
+  @Test
+  void theHealthLeadsBackToServiceIfTheNamedReplicaIsAFollowerThatWaits() throws IOException {
+    HookedWorld world = followInDispute();
+    world.drops = message -> message.getGroup() == lab.group && carriesValues(message);
+    lab.throwing.add(3);
+    lab.write("bad", 1);
+    assertEquals(Status.OK, lab.resolve(0, 3).status());
+    world.drops = message -> false;
+    lab.await(3, State.WAITING);
+
+    Node member = lab.cluster.node(1);
+    awaitHealth(member, "make it a member");
+    assertFalse(member.health().toString().contains(Remedy.RESTORE.advice));
+    lab.cluster.catalog(1).moveReplica("g", lab.cluster.id(0), lab.cluster.id(3)).join();
+    assertMembers(1, 2, 3);
+    awaitHealth(member, Remedy.CORRECT_MACHINE.advice);
+    startAndAwait(4);
+    lab.cluster.stop(3);
+
+    lab.await(1, State.SERVING);
+    assertEquals(12, lab.read(1));
+  }
+
+  @Test
+  void theHealthNamesNoStepWhileTheMembersFetchTheStateOfAFollower() throws IOException {
+    HookedWorld world = followInDispute();
+    world.loses = message -> message.getGroup() == lab.group && message.hasPiece();
+    assertEquals(Status.OK, lab.resolve(0, 3).status());
+    List.of(0, 1, 2).forEach(place -> lab.await(place, State.REBUILDING));
+    VirtualBed.pass(Duration.ofSeconds(1));
+
+    Wait.slowly(3, "no advice")
+        .throughout(() -> !lab.cluster.node(1).health().toString().contains("serves nothing"));
+    world.loses = message -> false;
+    lab.await(1, State.SERVING);
+    assertEquals(11, lab.read(1));
+  }
+
+  private static boolean carriesValues(Envelope message) {
+    return message.hasLearned() || message.hasChosen() || message.hasAccept();
+  }
+
+  /** Gives place 3 a state without a digest, so a decision for it overrules all members. */
+  private HookedWorld followInDispute() throws IOException {
+    lab.close();
+    lab = FaultyCounters.ephemeralWithWholeLogs(lab.cluster.dataDirectory(0).resolve("second"));
+    lab.write("x", 1);
+    HookedWorld world = new HookedWorld();
+    world.drops = message -> message.getGroup() == lab.group && message.hasLearned();
+    lab.cluster.worlds.put(3, world);
+    Node follower = start(3);
+    Wait.seconds(30).until(() -> follower.groups().contains(lab.group));
+    beginDispute(0);
+    lab.hasDigests = false;
+    world.drops = message -> false;
+    Wait.seconds(30).until(() -> lab.report(3).appliedUpTo() == lab.report(0).chosenUpTo());
+    return world;
   }
 
   private void awaitMove() {

@@ -78,7 +78,8 @@ record MoveCheck(CatalogGroup group, GroupFacts facts, Map<Integer, Site> sites)
       return false;
     }
     boolean mayNeverEnd =
-        facts.has(each -> each.copy().isImpaired()) || facts.on(group.getMove().getTo()).hasStopped();
+        facts.has(each -> each.copy().isImpaired())
+            || facts.on(group.getMove().getTo()).hasStopped();
     return (losesVote() && mayNeverEnd)
         || (facts.has(each -> each.node() == from && each.isWitness())
             && facts.has(each -> each.node() != from && !each.isUp() && each.isGone()));

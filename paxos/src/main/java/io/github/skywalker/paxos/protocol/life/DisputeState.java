@@ -185,11 +185,17 @@ public record DisputeState(
         : with(left);
   }
 
+  /** Whether a keeper or a member runs. Any other follower never becomes a source. Rule H17. */
+  boolean hasRunningSource(Survey survey, Situation now) {
+    return survey.nodes(Survey.Answer::runs).stream()
+        .anyMatch(node -> decision.keepers().contains(node) || now.fullMembers().contains(node));
+  }
+
   /** Lets the members that serve, or else wait, succeed the keepers that do not. Rules H17, I3. */
   DisputeState withSuccessors(Survey survey, Situation now) {
     List<Integer> keepers = decision.keepers();
     Predicate<Survey.Answer> serves =
-        survey.nodes(Survey.Answer::runs).isEmpty()
+        !hasRunningSource(survey, now)
             ? answer -> answer.waitsAfter(decision.instance())
             : answer -> answer.holds(decision.instance()) && !answer.isInDispute();
     if (!isOverruled() || survey.nodes(serves).stream().anyMatch(keepers::contains)) {

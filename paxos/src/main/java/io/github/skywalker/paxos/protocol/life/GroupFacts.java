@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * The replicas of one group at one moment, as one node sees them. Readiness, stops, moves and the
  * health ask this record, and have no formulas of their own. Rule I7.
  *
- * @param others the replicas that are no members: the targets of a move, and a follower on this
- *     node
+ * @param others the replicas that are no members: the targets of a move, those that a decision has
+ *     named, and a follower on this node
  */
 public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) {
 
@@ -36,6 +36,11 @@ public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) 
   /** Returns whether any member matches. */
   public boolean has(Predicate<ReplicaFacts> matches) {
     return members.stream().anyMatch(matches);
+  }
+
+  /** Returns whether any replica matches that is no member, and is not empty. */
+  public boolean hasFollower(Predicate<ReplicaFacts> matches) {
+    return others.stream().filter(each -> each.chosenUpTo() > 0).anyMatch(matches);
   }
 
   /** Returns whether the members that match are a majority. */

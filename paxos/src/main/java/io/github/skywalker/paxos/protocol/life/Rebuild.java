@@ -338,8 +338,8 @@ final class Rebuild {
   }
 
   /**
-   * Returns the keepers that wait, if no replica runs. They write no new checkpoint, so this
-   * replica takes their last one, and serves when it has executed its log after it. Rule H17.
+   * Returns the keepers that wait, if no source runs. They write no new checkpoint, so this replica
+   * takes their last one, and serves when it has executed its log after it. Rule H17.
    */
   private List<Integer> settleForWaitingKeepers(
       Survey survey, DisputeState dispute, Situation now) {
@@ -349,9 +349,7 @@ final class Rebuild {
             .filter(dispute::acceptsStateOf)
             .toList();
     // A checkpoint of another sender is on the disk, and only a later one replaces it.
-    if (keepers.isEmpty()
-        || arrival != Arrival.NONE
-        || !survey.nodes(Survey.Answer::runs).isEmpty()) {
+    if (keepers.isEmpty() || arrival != Arrival.NONE || dispute.hasRunningSource(survey, now)) {
       return List.of();
     }
     wanted = least;

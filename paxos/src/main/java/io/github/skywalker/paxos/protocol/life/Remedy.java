@@ -19,6 +19,9 @@ public enum Remedy {
   CORRECT_MACHINE(
       "Deploy a corrected machine, because the members wait at a command or hang. \"skywalker"
           + " failed-command GROUP\" shows a command that throws"),
+  ADD_FOLLOWER(
+      "Only a follower has a usable state, and its machines have stopped. Before its node stops,"
+          + " make it a member, as with \"skywalker move GROUP MEMBER NODE\""),
   RECOVER_GROUP(
       "The missing members are not expected to return. Start their nodes, or run"
           + " \"skywalker recover-group\""),
@@ -53,6 +56,9 @@ public enum Remedy {
         return CORRECT_MACHINE;
       } else if (group.has(each -> !each.isWitness() && isComing(each))) {
         return NONE;
+      } else if (group.hasFollower(ReplicaFacts::hasState)) {
+        // The members fetch a state that runs. Only a member can pass on one that waits (G26).
+        return group.hasFollower(each -> each.hasState() && each.executes()) ? NONE : ADD_FOLLOWER;
       }
     } else if (group.most(each -> each.votes() || isComing(each))) {
       return NONE;
