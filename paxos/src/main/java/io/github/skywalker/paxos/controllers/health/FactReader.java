@@ -94,7 +94,8 @@ public record FactReader(
         Stream.of(targets, keepers, List.of(self)).flatMap(List::stream).distinct();
     return new GroupFacts(
         members.stream().map(read).toList(),
-        others.filter(node -> !members.contains(node)).map(read).toList());
+        others.filter(node -> !members.contains(node)).map(read).toList(),
+        keepers);
   }
 
   @Override

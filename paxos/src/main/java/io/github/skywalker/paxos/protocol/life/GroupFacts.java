@@ -17,8 +17,16 @@ import java.util.stream.Stream;
  *
  * @param others the replicas that are no members: the targets of a move, those that a decision has
  *     named, and a follower on this node
+ * @param keepers the nodes that have the state which the last decision has named; empty if the
+ *     group is not open on this node
  */
-public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) {
+public record GroupFacts(
+    List<ReplicaFacts> members, List<ReplicaFacts> others, List<Integer> keepers) {
+
+  /** Creates the facts of a group without a decision. */
+  public GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) {
+    this(members, others, List.of());
+  }
 
   /** Returns the replica on a node, which must be among the members or the others. */
   public ReplicaFacts on(int node) {
@@ -38,9 +46,9 @@ public record GroupFacts(List<ReplicaFacts> members, List<ReplicaFacts> others) 
     return members.stream().anyMatch(matches);
   }
 
-  /** Returns whether any replica matches that is no member, and is not empty. */
-  public boolean hasFollower(Predicate<ReplicaFacts> matches) {
-    return others.stream().filter(each -> each.chosenUpTo() > 0).anyMatch(matches);
+  /** Returns whether any keeper matches that is no member. Other followers are no sources. */
+  public boolean hasKeepingFollower(Predicate<ReplicaFacts> matches) {
+    return others.stream().filter(each -> keepers.contains(each.node())).anyMatch(matches);
   }
 
   /** Returns whether the members that match are a majority. */

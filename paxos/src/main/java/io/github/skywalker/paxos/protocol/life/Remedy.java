@@ -56,9 +56,11 @@ public enum Remedy {
         return CORRECT_MACHINE;
       } else if (group.has(each -> !each.isWitness() && isComing(each))) {
         return NONE;
-      } else if (group.hasFollower(ReplicaFacts::hasState)) {
+      } else if (group.hasKeepingFollower(ReplicaFacts::hasState)) {
         // The members fetch a state that runs. Only a member can pass on one that waits (G26).
-        return group.hasFollower(each -> each.hasState() && each.executes()) ? NONE : ADD_FOLLOWER;
+        return group.hasKeepingFollower(each -> each.hasState() && each.executes())
+            ? NONE
+            : ADD_FOLLOWER;
       }
     } else if (group.most(each -> each.votes() || isComing(each))) {
       return NONE;
