@@ -395,6 +395,27 @@ final class EphemeralDisputesTest {
     assertEquals(11, lab.read(1));
   }
 
+  /** Its machines never reach the present, so its last checkpoint is all that it can pass on. */
+  @Test
+  void anOverruledReplicaThatIsNamedAndThenThrowsPassesItsStateOn() throws IOException {
+    beginDispute(0);
+    lab.cluster.worlds.get(0).drops = Envelope::hasPiece;
+    assertEquals(Status.OK, lab.resolve(1, 1).status());
+    lab.await(0, State.REBUILDING);
+    lab.throwing.add(0);
+    lab.write("bad", 1);
+    assertEquals(Status.OK, lab.resolve(1, 0).status());
+    lab.await(0, State.WAITING);
+
+    start(3);
+    lab.awaitReportOf(3);
+    lab.cluster.stop(0);
+
+    lab.await(3, State.SERVING);
+    lab.await(1, State.SERVING);
+    assertEquals(21, lab.read(1));
+  }
+
   private static boolean carriesValues(Envelope message) {
     return message.hasLearned() || message.hasChosen() || message.hasAccept();
   }

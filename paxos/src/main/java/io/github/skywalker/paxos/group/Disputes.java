@@ -314,7 +314,7 @@ public final class Disputes {
         answers.values().stream()
             .mapToLong(MachinesTold::getChosenUpTo)
             .reduce(evidence == null ? 0 : evidence.instance(), Math::max);
-    long instance = saved == null ? chosen : Math.min(chosen, saved.instance());
+    long instance = Math.min(chosen, saved == null ? resumesAt(named) : saved.instance());
     Evidence digests =
         life.hasCheckpoints() || evidence == null || !evidence.contains(node)
             ? null
@@ -327,6 +327,11 @@ public final class Disputes {
         new LifeEvent.DisputeLearned(
             new Decision(known.decision().round() + 1, node, instance, keepers, digests), null));
     return announce(call);
+  }
+
+  /** The machines of an overruled replica may throw before they reach the present. Rule H16. */
+  private long resumesAt(MachinesTold named) {
+    return named.hasResumesAt() && life.hasCheckpoints() ? named.getResumesAt() : Long.MAX_VALUE;
   }
 
   /** An overruled replica needs none of this, since its machines begin from its files anyway. */

@@ -433,6 +433,12 @@ public final class ReplicaSurvey {
         .setFollowsAllDecisions(true)
         .setGeneration(life.generation())
         .setIsRevocable(present.isRevocable());
+    CheckpointScheduler scheduler = present.isRevocable() ? host.checkpoints() : null;
+    if (scheduler != null) {
+      long stored = Math.max(applier.appliedUpTo(), applier.heldUpTo());
+      state.setResumesAt(
+          Math.max(scheduler.newest(), applier.machines().storeOwnState() ? stored : 0));
+    }
 
     MachineFailure failure = present.failure();
     if (failure != null) {
