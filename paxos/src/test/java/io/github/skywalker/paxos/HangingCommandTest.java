@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -132,7 +133,8 @@ final class HangingCommandTest {
                               health ->
                                   !health.isReady()
                                       && health.brokenGroups().isEmpty()
-                                      && health.toString().contains("not caught up"))
+                                      && Stream.of("not caught up", "another member executes")
+                                          .anyMatch(health.toString()::contains))
                           .count()
                       == 2);
     } finally {

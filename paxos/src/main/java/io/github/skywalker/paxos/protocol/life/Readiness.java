@@ -24,9 +24,9 @@ public final class Readiness {
     NO_TIME(ProblemKind.REFUSES),
     NO_VERSIONS(ProblemKind.LAGS),
     NO_FULL_MEMBER(ProblemKind.NO_MASTER),
-    LAGS(ProblemKind.LAGS),
     /** A machine has hung for a long time, while another member executes. */
     HANGS(ProblemKind.OTHER),
+    LAGS(ProblemKind.LAGS),
     /** See {@link GroupFacts#misses}. */
     MISSED(ProblemKind.REFUSES);
 
