@@ -69,6 +69,24 @@ final class FailedDisksTest {
     assertEquals(1, lab.read(3));
   }
 
+  /** The node has not stored the new start, so its batches must not count for the former one. */
+  @Test
+  void aNodeExcludesNoPeerThatHasRestartedWhileItsLogHadFailed() throws IOException {
+    lab = new FaultyCounters(directory);
+    HookedWorld world = lab.hook(0);
+    fail(world, Operation.WRITE);
+    lab.cluster.node(2).group("g").propose(new byte[1]).join();
+    awaitFailedLog(0);
+    world.faults = (operation, file) -> null;
+    lab.restart(1);
+    lab.write("x", 5);
+    VirtualBed.pass(Duration.ofSeconds(15));
+
+    lab.restart(0);
+
+    Wait.slowly(8, "a ready node").throughout(() -> lab.cluster.node(1).health().isReady());
+  }
+
   /** The manual names this command as the way to test the disks of an idle cluster. */
   @ParameterizedTest
   @CsvSource({"true,WRITE", "false,WRITE", "false,FORCE"})

@@ -71,8 +71,12 @@ public final class PeerAdmission implements Admission {
 
   private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
-  /** The process that was admitted last with a node id, as it has introduced itself. */
-  private record Running(StartRecord start, Map<String, String> attributes) {
+  /**
+   * The process that was admitted last with a node id, as it has introduced itself.
+   *
+   * @param isStored false if the data directory may still have an earlier start of that node
+   */
+  private record Running(StartRecord start, Map<String, String> attributes, boolean isStored) {
 
     boolean is(Hello hello) {
       return start.getId() == hello.getStart().getId();
@@ -380,11 +384,12 @@ public final class PeerAdmission implements Admission {
     long batch =
         known != null && known.start() == start.getId() ? known.batch() : start.getRecoveredBatch();
     // A node whose log has failed neither votes nor counts votes until its restart. Rule S1.
-    if (!resources.written().failure().isDone()) {
+    boolean stores = !resources.written().failure().isDone();
+    if (stores) {
       directory.notePeers(
           Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
     }
-    running.put(node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap())));
+    running.put(node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap()), stores));
     if (start.getWitness()) {
       grants.addWitness(node);
     }
@@ -448,7 +453,9 @@ public final class PeerAdmission implements Admission {
 
   /** Takes the newest synced batch of a peer, and the nodes that it has refused. Thread: any. */
   public void reported(int node, Heartbeat heartbeat) {
-    if (heartbeat.getSyncedBatch() > 0) {
+    Running process = running.get(node);
+    // With an earlier start, the batch would prove that the present process has lost data.
+    if (heartbeat.getSyncedBatch() > 0 && (process == null || process.isStored)) {
       reported.put(node, heartbeat.getSyncedBatch());
     }
     for (int other : heartbeat.getExcludedList()) {
