@@ -60,6 +60,32 @@ final class PlannedSkipTest {
     }
   }
 
+  /**
+   * Each call delays the attempts of that replica, so the call must not depend on them. Rule K3.
+   */
+  @Test
+  void aReplicaThatWaitsAtAnEarlierCommandCountsForTheMajorityOfASkip() throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.cluster.node(1).control().moveMaster(lab.group, lab.cluster.id(1)).join();
+      lab.throwing.add(0);
+      lab.write("bad", 1);
+      lab.await(0, State.WAITING);
+      Set<Integer> down = Set.of(lab.cluster.id(0), lab.cluster.id(2));
+      lab.cluster.stop(2);
+      lab.cluster.node(1).group("g").propose(FaultyCounters.FATAL).join();
+      lab.await(1, State.WAITING);
+      assertEquals(Status.UNAVAILABLE, skip(lab, 1));
+      lab.throwing.clear();
+
+      ClusterControl control = lab.cluster.node(1).control();
+      long failed = control.failedCommand(lab.group).join().instance();
+      assertEquals(Status.OK, control.skipCommand(lab.group, failed, 1, down).join().status());
+
+      lab.await(0, State.SERVING);
+      assertEquals(1, lab.read(0));
+    }
+  }
+
   /** It can take no last checkpoint there, and no log leads it further. */
   @Test
   void aReplicaBetweenACommandAndItsSkipFollowsADecision() throws IOException {

@@ -122,14 +122,18 @@ public final class FailedCommands {
 
   /**
    * Whether a replica cannot reach the failed command before a skip. An overruled one needs a state
-   * beyond it, and a dispute withholds all checkpoints. Rule K3.
+   * beyond it, a dispute withholds all checkpoints, and the survey has ended the attempts of one
+   * that waits earlier. Rule K3.
    */
   private boolean awaitsSkip(MachinesTold answer, MachineFailure failure) {
-    return answer.getState() == MachinesTold.State.RUNNING
-        ? life.view().isInDispute()
-            && Math.max(answer.getChosenUpTo(), answer.getAppliedUpTo()) < failure.instance()
-        : answer.getState() == MachinesTold.State.OUTDATED
-            && DisputeCodec.read(answer.getDispute()).isOverruled();
+    return switch (answer.getState()) {
+      case RUNNING ->
+          life.view().isInDispute()
+              && Math.max(answer.getChosenUpTo(), answer.getAppliedUpTo()) < failure.instance();
+      case OUTDATED -> DisputeCodec.read(answer.getDispute()).isOverruled();
+      case FAILED -> answer.getFailedAt() < failure.instance();
+      case HALTED, UNRECOGNIZED -> false;
+    };
   }
 
   private Replica replica(int node, MachinesTold answer, MachineFailure failure) {

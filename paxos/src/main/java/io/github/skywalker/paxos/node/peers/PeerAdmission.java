@@ -389,7 +389,8 @@ public final class PeerAdmission implements Admission {
       directory.notePeers(
           Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
     }
-    running.put(node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap()), stores));
+    running.put(
+        node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap()), stores));
     if (start.getWitness()) {
       grants.addWitness(node);
     }
