@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ProposeResult;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,6 +42,11 @@ record MissingMember(ClusterControl real, Member missing, Throwable why) impleme
     SortedSet<Member> nodes = real.nodes();
     nodes.add(missing);
     return nodes;
+  }
+
+  @Override
+  public Map<String, String> attributes(int nodeId) {
+    return real.attributes(nodeId);
   }
 
   @Override
