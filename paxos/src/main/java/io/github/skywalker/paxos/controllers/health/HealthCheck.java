@@ -104,8 +104,7 @@ public final class HealthCheck {
   /** Stands in on a static node, and on a managed one that is starting. */
   private static final Managed NO_CLUSTER = new Managed() {};
 
-  private static final String BROKEN =
-      "the group is broken on all its running members. The status of the members has the cause";
+  private static final String BROKEN = "the group is broken on all its running members. ";
 
   private static final String NO_GROUPS =
       "this witness has no groups yet. It opens them when a full node with groups is connected, and"
@@ -368,8 +367,22 @@ public final class HealthCheck {
   /** See {@link Health#warnings}. */
   List<Health.Problem> warnings(SortedSet<Integer> broken) {
     Warnings found = new Warnings();
-    broken.forEach(id -> found.add(BROKEN, id));
-    suspects().forEach(group -> found.add(advise(group), group.id()));
+    SortedSet<Integer> unexplained = new TreeSet<>(broken);
+    for (ReadOnlyGroup group : suspects().toList()) { // Names the next step. Rule I9.
+      Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
+      String difference = group.life().dispute().describeDifference(labels);
+      if (difference != null) {
+        found.add(
+            knowsMembers(group) && remedy != Remedy.NONE
+                ? difference + ". " + remedy.advice
+                : difference,
+            group.id());
+      } else if (servesNothing(group, remedy)) {
+        String fault = unexplained.remove(group.id()) ? BROKEN : "the group serves nothing. ";
+        found.add(fault + remedy.advice, group.id());
+      }
+    }
+    unexplained.forEach(id -> found.add(BROKEN + "The status of the members has the cause", id));
     if (managed != NO_CLUSTER) {
       String prefix = "groups cannot be created or moved, because the catalog is not available: ";
       ofCatalog().ifPresent(each -> found.add(prefix + each.finding.reason(), Catalog.GROUP));
@@ -380,19 +393,14 @@ public final class HealthCheck {
         .toList();
   }
 
-  /** Names the next step for a group that is in dispute, or serves nothing. Rule I9. */
-  private @Nullable String advise(ReadOnlyGroup group) {
-    Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
-    String difference = group.life().dispute().describeDifference(labels);
-    if (difference != null) {
-      // An empty follower knows only the founders.
-      boolean knowsMembers = isRequired(group) || group.membership().contains(self);
-      return remedy != Remedy.NONE && knowsMembers ? difference + ". " + remedy.advice : difference;
-    }
+  /** An empty follower knows only the founders. */
+  private boolean knowsMembers(ReadOnlyGroup group) {
+    return isRequired(group) || group.membership().contains(self);
+  }
+
+  private boolean servesNothing(ReadOnlyGroup group, Remedy remedy) {
     boolean isDown = remedy != Remedy.NONE && remedy != Remedy.NAME_STATE;
-    return isDown && isRequired(group) && !group.view().awaitsState()
-        ? "the group serves nothing. " + remedy.advice
-        : null;
+    return isDown && isRequired(group) && !group.view().awaitsState();
   }
 
   /** Called once by a managed node, before users can ask for its health. */
