@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -138,14 +139,23 @@ public final class Divergences {
 
   /** Returns the running hosts that have executed the diverging command, with or without a bug. */
   public List<Host> holders(int group, boolean isWrong) {
+    return withStates(group)
+        .filter(host -> host.process().applying(group) > divergedAt.getOrDefault(group, 0L))
+        .filter(host -> mark(host, group).isWrong() == isWrong)
+        .toList();
+  }
+
+  /** Returns the running hosts whose states are not wrong, also if no machine runs on them. */
+  public List<Host> storedRightOn(int group) {
+    return withStates(group).filter(host -> !mark(host, group).isWrong()).toList();
+  }
+
+  private Stream<Host> withStates(int group) {
     return script.hosts.stream()
         .filter(host -> host.isOpen() && !host.isWitness())
         .filter(host -> Script.node(host).groups().contains(group))
         // A replica that has returned to its node is empty, whatever the former one had executed.
-        .filter(host -> LocalReplica.of(Script.node(host), group).report().chosenUpTo() > 0)
-        .filter(host -> host.process().applying(group) > divergedAt.getOrDefault(group, 0L))
-        .filter(host -> mark(host, group).isWrong() == isWrong)
-        .toList();
+        .filter(host -> LocalReplica.of(Script.node(host), group).report().chosenUpTo() > 0);
   }
 
   /**
@@ -169,6 +179,11 @@ public final class Divergences {
   /** Notes that a decision for the right state has succeeded. */
   public void correct(int group) {
     corrected.add(group);
+  }
+
+  /** Notes that the named state has ended with its disk, so the operator must name a wrong one. */
+  public void loseRightState(int group) {
+    corrected.remove(group);
   }
 
   /** Checks that a host does not answer from a state that a decision has overruled. */

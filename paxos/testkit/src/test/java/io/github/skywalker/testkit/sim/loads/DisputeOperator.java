@@ -183,11 +183,29 @@ public final class DisputeOperator {
       inspect(host, report);
     } else if (divergences.isCorrected(group)) {
       anyOf(divergences.holders(group, false))
-          .ifPresent(right -> name(host, group, right.nodeId(), status -> {}));
+          .or(() -> anyOf(divergences.storedRightOn(group)))
+          .ifPresentOrElse(
+              right -> name(host, group, right.nodeId(), status -> {}),
+              () -> giveUpRightState(group));
     } else {
-      var members = List.copyOf(report.membership().members());
-      name(host, group, anyOf(members).orElseThrow().nodeId(), status -> {});
+      name(host, group, anyMember(report), status -> {});
     }
+  }
+
+  /** After the faults, all hosts run, so a right state that none of them has is lost. */
+  private void giveUpRightState(int group) {
+    if (agenda.hasStopped() && script.hosts.stream().allMatch(Host::isOpen)) {
+      divergences.loseRightState(group);
+    }
+  }
+
+  /** Returns any member in a dispute. For a stuck rebuild, it is a full member that runs. */
+  private int anyMember(GroupReport report) {
+    int member = anyOf(List.copyOf(report.membership().members())).orElseThrow().nodeId();
+    boolean isUnfit =
+        script.hosts.stream()
+            .noneMatch(host -> host.isOpen() && !host.isWitness() && host.nodeId() == member);
+    return isUnfit && report.dispute().isEmpty() ? report.nodeId() : member;
   }
 
   /** Decides with one call at a time, so that the last decision is known. */
@@ -216,8 +234,7 @@ public final class DisputeOperator {
     Optional<Host> wrong = anyOf(divergences.holders(group, true));
 
     if (right.isEmpty()) {
-      int member = anyOf(List.copyOf(report.membership().members())).orElseThrow().nodeId();
-      name(host, group, member, status -> calls.remove(group));
+      name(host, group, anyMember(report), status -> calls.remove(group));
     } else if (isShown
         && wrong.isPresent()
         && script.swarm.has(Feature.WRONG_DECISIONS)
