@@ -97,7 +97,10 @@ final class TroubledDecisions {
     }
   }
 
-  /** No state can be named then, so a new node must not hold up a corrected release. Rule J15. */
+  /**
+   * Whether the members wait in a dispute, except those that are overruled. No machine runs then,
+   * so a new node must not hold up a corrected release. Rule J15.
+   */
   private boolean allWaitInDispute() {
     int id = group().group().group();
     List<GroupReport> reports =
@@ -105,6 +108,7 @@ final class TroubledDecisions {
             .filter(host -> !host.isWitness())
             .flatMap(host -> Script.node(host).replica(id).stream())
             .map(LocalReplica::report)
+            .filter(each -> each.state() != GroupReport.State.REBUILDING)
             .toList();
     return !reports.isEmpty()
         && reports.stream()
