@@ -294,7 +294,7 @@ final class EphemeralDisputesTest {
 
   /** A stop of a node with a fixed name passes no vote on, so it would cost the majority. */
   @Test
-  void aNewNodeWithAFixedNameWaitsAgainWhenAStateCanBeNamed() throws IOException {
+  void aNewNodeWithAFixedNameWaitsForAGroupWhoseMembersWaitInDispute() throws IOException {
     lab.close();
     lab = new FaultyCounters(lab.cluster.dataDirectory(0).resolve("second"));
     beginDispute(0);
@@ -302,13 +302,12 @@ final class EphemeralDisputesTest {
     failAtBad(0, 1, 2);
     int lost = lab.cluster.id(2);
     lab.cluster.loseDisk(2);
-    startAndAwait(2);
-    Node added = lab.cluster.node(2);
+    Node added = start(2);
+    assertStaysUnready(added, Remedy.CORRECT_MACHINE.advice);
 
     lab.throwing.clear();
     lab.restart(1);
 
-    awaitHealth(added, "this node is new");
     assertStaysUnready(added, "resolve-dispute");
     lab.restart(0);
     Wait.seconds(30).until(() -> lab.cluster.node(0).groups().contains(lab.group));

@@ -17,9 +17,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,8 +52,6 @@ final class Arrival {
     /** The copy of the catalog may be old. */
     CATCHING_UP,
     WAITING,
-    /** The node is ready, but waits again when a deferred group can take it. Rule J15. */
-    DEFERRING,
     COMPLETE
   }
 
@@ -71,9 +67,6 @@ final class Arrival {
 
   /** The groups that lacked a member at the last pass. Each check looks only at the first ones. */
   private final Deque<Integer> lacking = new ArrayDeque<>();
-
-  /** The groups that were {@link Takeover#DEFERRED} at the last pass. */
-  private final List<Integer> deferred = new ArrayList<>();
 
   /** Since when each broken group has looked broken while this node has heard the catalog. */
   private Map<Integer, Long> brokenSince = new TreeMap<>();
@@ -118,7 +111,7 @@ final class Arrival {
 
   /** Returns why the node is not ready; null if it has taken over. Thread: any. */
   @Nullable String obstacle() {
-    return isPending() && phase != Phase.DEFERRING ? reason : null;
+    return isPending() ? reason : null;
   }
 
   /** Makes the next step. The catalog must describe this process. */
@@ -133,8 +126,6 @@ final class Arrival {
             waitingSince = now;
             caughtUpAt = now;
           });
-    } else if (phase == Phase.DEFERRING) {
-      checkDeferred();
     } else if (isPending()) {
       await(now);
     } else if (cluster.isNew()) {
@@ -156,7 +147,7 @@ final class Arrival {
     if (obstacle != null) {
       reason = obstacle;
     } else if (isAcknowledged) {
-      phase = deferred.isEmpty() ? Phase.COMPLETE : Phase.DEFERRING;
+      phase = Phase.COMPLETE;
     } else {
       reason = UNREPORTED;
       boolean awaitsMembers = now - caughtUpAt < settlingNanos;
@@ -165,24 +156,6 @@ final class Arrival {
           "Reporting the replicas of this node",
           () -> informedPeers.get().thenApply(peers -> suffice(peers, awaitsMembers)),
           () -> isAcknowledged = true);
-    }
-  }
-
-  /** A group without a majority stays deferred, because a member restarts for its correction. */
-  private void checkDeferred() {
-    for (Iterator<Integer> groups = deferred.iterator(); groups.hasNext(); ) {
-      CatalogGroup row = view.catalog().group(groups.next());
-      Takeover takeover = row == null ? Takeover.NONE : judge(row);
-      if (takeover == Takeover.NONE) {
-        groups.remove();
-      } else if (row != null && takeover == Takeover.AWAITED && view.facts(row).hasMajority()) {
-        reason = describe(row.getId());
-        phase = Phase.WAITING;
-        return;
-      }
-    }
-    if (deferred.isEmpty()) {
-      phase = Phase.COMPLETE;
     }
   }
 
@@ -205,13 +178,10 @@ final class Arrival {
     Map<Integer, Long> before = brokenSince;
     brokenSince = new TreeMap<>();
     if (lacking.isEmpty()) {
-      deferred.clear();
       for (CatalogGroup row : view.catalog().groups()) {
         Takeover takeover = judge(row);
         if (takeover == Takeover.AWAITED) {
           lacking.add(row.getId());
-        } else if (takeover == Takeover.DEFERRED) {
-          deferred.add(row.getId());
         } else if (takeover == Takeover.LOST) {
           brokenSince.put(row.getId(), before.getOrDefault(row.getId(), now));
         }
@@ -259,17 +229,10 @@ final class Arrival {
         takeover = Takeover.awaiting(facts);
       }
     } else if (self != null && Placement.Site.stays(self)) {
-      boolean hasFreePlace = hasFreePlace(row, facts);
-      boolean canGrow = Takeover.canGrow(facts, self.getWitness());
       takeover =
-          hasFreePlace && canGrow
+          hasFreePlace(row, facts) && Takeover.awaitsGrowth(facts, self.getWitness(), isEphemeral)
               ? Takeover.awaiting(facts)
               : Takeover.of(facts, self.getWitness(), isEphemeral, view.catalog().isPaused());
-      // An ephemeral node that closes passes its vote on, so its stop costs no majority.
-      boolean mayDefer = takeover == Takeover.NONE && !canGrow && !isEphemeral;
-      if (mayDefer && (hasFreePlace || facts.has(ReplicaFacts::isGone))) {
-        return Takeover.DEFERRED;
-      }
     }
     return takeover == Takeover.AWAITED && FailedMembers.isGivenUp(row) ? Takeover.LOST : takeover;
   }

@@ -4,8 +4,6 @@ package io.github.skywalker.paxos.protocol.life;
 public enum Takeover {
   NONE,
   AWAITED,
-  /** The group lacks a member, but the node waits for it only when it {@link #canGrow} again. */
-  DEFERRED,
   /** The group can get no member without a recovery, so it holds the node only for a moment. */
   LOST;
 
@@ -18,12 +16,14 @@ public enum Takeover {
   }
 
   /**
-   * Returns whether a new node can get a place that no closing node passes on. An empty replica
+   * Returns whether a new node waits for a place that no closing node passes on. An empty replica
    * gets no state in a dispute, and a silent member keeps its place (I4). If no state can be named,
-   * only the rollout of a corrected release ends that, so it must not wait.
+   * only a corrected release ends that. Ephemeral nodes must then continue their rollout, in which
+   * each one passes its vote on. The stop of any other node may cost the majority for good.
    */
-  public static boolean canGrow(GroupFacts group, boolean isWitness) {
+  public static boolean awaitsGrowth(GroupFacts group, boolean isWitness, boolean isEphemeral) {
     return isWitness
+        || !isEphemeral
         || group.has(ReplicaFacts::canBeNamed)
         || !group.has(each -> each.copy().condition().isInDispute());
   }
@@ -33,12 +33,11 @@ public enum Takeover {
       GroupFacts group, boolean isWitness, boolean isEphemeral, boolean isPaused) {
     // A state that runs would end with its node. One that waits has only files, which move (H15).
     boolean needsDecision = group.has(ReplicaFacts::canBeNamed);
-    boolean canGrow = canGrow(group, isWitness);
+    boolean grows = awaitsGrowth(group, isWitness, isEphemeral);
     boolean hasPlace =
         group.has(
             each ->
-                each.isGone()
-                    && (each.isWitness() ? canGrow : !isWitness && (each.isUp() || canGrow)));
+                each.isGone() && (each.isWitness() ? grows : !isWitness && (each.isUp() || grows)));
     return hasPlace || (isEphemeral && (isPaused || needsDecision)) ? awaiting(group) : NONE;
   }
 }

@@ -160,6 +160,11 @@ final class Deployments implements Orchestrator.Application {
     }
   }
 
+  @Override
+  public boolean needsManualRestart() {
+    return faults.needsManualRestart();
+  }
+
   /** Plays the steps of the run, and leaves only instances without a bug. */
   void play(TroubledDecisions decisions) {
     Map<Feature, Runnable> all = new LinkedHashMap<>();

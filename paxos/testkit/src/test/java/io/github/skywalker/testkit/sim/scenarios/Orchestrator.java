@@ -49,6 +49,11 @@ final class Orchestrator {
 
     /** Runs between two looks at the instances. */
     void meanwhile();
+
+    /** Whether an operator restarts the next instance by hand, although a new one is unready. */
+    default boolean needsManualRestart() {
+      return false;
+    }
   }
 
   private final Script script;
@@ -207,7 +212,13 @@ final class Orchestrator {
       application.wipe(host);
     }
     start(host);
-    return awaitProgress();
+    return awaitProgress(() -> !wipes && host.isOpen() && isNextRestartedByHand());
+  }
+
+  private boolean isNextRestartedByHand() {
+    return wanted.bug() == Build.Bug.NONE
+        && instances.stream().anyMatch(each -> build(each) != wanted)
+        && application.needsManualRestart();
   }
 
   /** Starts a further instance. An address is free if no deployment uses it. */
@@ -307,8 +318,14 @@ final class Orchestrator {
   }
 
   private boolean awaitProgress() {
+    return awaitProgress(() -> false);
+  }
+
+  private boolean awaitProgress(BooleanSupplier continuesAnyway) {
     BooleanSupplier areReady =
-        () -> instances.stream().allMatch(host -> build(host) != wanted || isReady(host));
+        () ->
+            instances.stream().allMatch(host -> build(host) != wanted || isReady(host))
+                || continuesAnyway.getAsBoolean();
     long deadline =
         wanted.bug() == Build.Bug.NONE
             ? Long.MAX_VALUE

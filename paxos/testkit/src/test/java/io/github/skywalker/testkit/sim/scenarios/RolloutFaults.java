@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.world.Fault;
 import io.github.skywalker.testkit.sim.world.Feature;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Gives a step of an {@link Orchestrator} one fault of the kinds that the run has, at a moment at
- * which all groups can bear it beside that step. So no group may ever lose its majority.
+ * which all groups can bear it beside that step. So no group may lose its majority, unless an
+ * operator restarts a member by hand.
  */
 @NullMarked
 final class RolloutFaults {
@@ -34,6 +37,9 @@ final class RolloutFaults {
 
   private boolean isCut;
 
+  /** Whether the operator has passed over an unready node in the present step. */
+  private boolean hasManualRestarts;
+
   RolloutFaults(Stage stage, Orchestrator orchestrator, ManagedHosts managed) {
     this.stage = stage;
     this.script = stage.script();
@@ -49,12 +55,13 @@ final class RolloutFaults {
     isDue = false;
     orchestrator.await(() -> isCut ? "the end of the cut" : null);
     orchestrator.awaitReady();
+    hasManualRestarts = false;
   }
 
   /** Checks the majorities, and may begin the fault. */
   void look() {
     for (GroupOracle group : stage.oracle().groups()) {
-      if (!survives(group, List.of())) {
+      if (!survives(group, List.of()) && !isRestartedByHand(group)) {
         script
             .fabric
             .judge()
@@ -123,6 +130,43 @@ final class RolloutFaults {
               script.fabric.conditions().healAll();
               isCut = false;
             });
+  }
+
+  /**
+   * Whether the running members wait in a dispute, except those that are overruled. No machine runs
+   * then, so a new ephemeral node must not hold up a corrected release. Rule J15.
+   */
+  boolean allWaitInDispute(GroupOracle group) {
+    List<GroupReport> reports =
+        script.hosts.stream()
+            .filter(host -> host.isOpen() && !host.isWitness())
+            .filter(host -> members(group).contains(host.nodeId()))
+            .flatMap(host -> Script.node(host).replica(group.group()).stream())
+            .map(LocalReplica::report)
+            .filter(each -> each.state() != GroupReport.State.REBUILDING)
+            .toList();
+    return !reports.isEmpty()
+        && reports.stream()
+            .allMatch(
+                each -> each.state() == GroupReport.State.WAITING && each.dispute().isPresent());
+  }
+
+  /** Whether a group that has lost a member needs a corrected release to get a new one. */
+  boolean needsManualRestart() {
+    boolean needs =
+        stage.oracle().groups().stream()
+            .anyMatch(
+                group ->
+                    !managed.survivors().containsAll(members(group)) && allWaitInDispute(group));
+    hasManualRestarts |= needs;
+    return needs;
+  }
+
+  /** The majority returns with the disk of the node that the operator has restarted. */
+  private boolean isRestartedByHand(GroupOracle group) {
+    Set<Integer> members = members(group);
+    return hasManualRestarts
+        && 2 * members.stream().filter(managed.survivors()::contains).count() > members.size();
   }
 
   static Set<Integer> members(GroupOracle group) {

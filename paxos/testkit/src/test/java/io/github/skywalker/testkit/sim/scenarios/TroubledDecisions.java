@@ -1,7 +1,5 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import io.github.skywalker.api.GroupReport;
-import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.loads.DisputeOperator;
@@ -84,7 +82,8 @@ final class TroubledDecisions {
     }
     Host host = replaced.get();
     orchestrator.await(() -> Orchestrator.isReady(host) ? null : "the replacement of the keeper");
-    if (RolloutFaults.members(group().group()).contains(lost[0]) && !allWaitInDispute()) {
+    if (RolloutFaults.members(group().group()).contains(lost[0])
+        && !faults.allWaitInDispute(group().group())) {
       script
           .fabric
           .judge()
@@ -95,25 +94,6 @@ final class TroubledDecisions {
               group().group().group(),
               lost[0]);
     }
-  }
-
-  /**
-   * Whether the members wait in a dispute, except those that are overruled. No machine runs then,
-   * so a new node must not hold up a corrected release. Rule J15.
-   */
-  private boolean allWaitInDispute() {
-    int id = group().group().group();
-    List<GroupReport> reports =
-        releases.soundMembers(group()).stream()
-            .filter(host -> !host.isWitness())
-            .flatMap(host -> Script.node(host).replica(id).stream())
-            .map(LocalReplica::report)
-            .filter(each -> each.state() != GroupReport.State.REBUILDING)
-            .toList();
-    return !reports.isEmpty()
-        && reports.stream()
-            .allMatch(
-                each -> each.state() == GroupReport.State.WAITING && each.dispute().isPresent());
   }
 
   /** Returns the named host; empty if no decision has named it in time. */
