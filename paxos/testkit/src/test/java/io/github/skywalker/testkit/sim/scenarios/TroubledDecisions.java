@@ -81,9 +81,13 @@ final class TroubledDecisions {
       return;
     }
     Host host = replaced.get();
-    orchestrator.await(() -> Orchestrator.isReady(host) ? null : "the replacement of the keeper");
-    if (RolloutFaults.members(group().group()).contains(lost[0])
-        && !faults.allWaitInDispute(group().group())) {
+    boolean[] hasWaitedInDispute = new boolean[1]; // A node that has arrived does not wait again.
+    orchestrator.await(
+        () -> {
+          hasWaitedInDispute[0] |= faults.allWaitInDispute(group().group());
+          return Orchestrator.isReady(host) ? null : "the replacement of the keeper";
+        });
+    if (RolloutFaults.members(group().group()).contains(lost[0]) && !hasWaitedInDispute[0]) {
       script
           .fabric
           .judge()
