@@ -64,6 +64,9 @@ public final class Divergences {
       wrongSince = instance;
       divergences++;
       divergedAt.put(group, instance);
+      if (namedReplays.contains(this)) {
+        corrected.remove(group);
+      }
       script.fabric.trace().event(host.id(), "[%d] diverges at instance %d", group, instance);
       script.fabric.figures().count(Feature.DIVERGING_RELEASES.figure());
     }
@@ -119,6 +122,9 @@ public final class Divergences {
   /** The groups in which a decision for the right state has succeeded. */
   private final Set<Integer> corrected = new HashSet<>();
 
+  /** The replicas that were named after a correction, while their machines did not run. */
+  private final Set<Mark> namedReplays = new HashSet<>();
+
   public Divergences(Script script) {
     this.script = script;
   }
@@ -163,12 +169,25 @@ public final class Divergences {
    * has thrown gets new machines, which may execute the diverging command with the bug.
    */
   public BooleanSupplier staysRight(Host host, int group) {
-    GroupReport.State state = LocalReplica.of(Script.node(host), group).report().state();
-    boolean hasStopped =
-        state == GroupReport.State.WAITING || state == GroupReport.State.REBUILDING;
+    boolean hasStopped = hasStopped(host, group);
     Mark mark = mark(host, group);
     int before = mark.divergences;
     return () -> !hasStopped || mark.divergences == before;
+  }
+
+  private static boolean hasStopped(Host host, int group) {
+    GroupReport.State state = LocalReplica.of(Script.node(host), group).report().state();
+    return state == GroupReport.State.WAITING || state == GroupReport.State.REBUILDING;
+  }
+
+  /**
+   * Notes a further call for a right state. If no machine runs on it, the call names a replay of
+   * the log, and the correction holds only if that does not diverge.
+   */
+  public void namedAgain(Host host, int group) {
+    if (hasStopped(host, group)) {
+      namedReplays.add(mark(host, group));
+    }
   }
 
   /** Whether a dispute compares states after the diverging command. */
@@ -179,6 +198,7 @@ public final class Divergences {
   /** Notes that a decision for the right state has succeeded. */
   public void correct(int group) {
     corrected.add(group);
+    namedReplays.removeIf(mark -> mark.group == group);
   }
 
   /** Notes that the named state has ended with its disk, so the operator must name a wrong one. */

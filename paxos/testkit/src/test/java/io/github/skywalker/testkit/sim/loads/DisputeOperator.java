@@ -185,7 +185,10 @@ public final class DisputeOperator {
       anyOf(divergences.holders(group, false))
           .or(() -> anyOf(divergences.storedRightOn(group)))
           .ifPresentOrElse(
-              right -> name(host, group, right.nodeId(), status -> {}),
+              right -> {
+                divergences.namedAgain(right, group);
+                name(host, group, right.nodeId(), status -> {});
+              },
               () -> giveUpRightState(group));
     } else {
       name(host, group, anyMember(report), status -> {});
