@@ -122,7 +122,7 @@ public final class Divergences {
   /** The groups in which a decision for the right state has succeeded. */
   private final Set<Integer> corrected = new HashSet<>();
 
-  /** The replicas that were named after a correction, while their machines did not run. */
+  /** The replicas that were named as right while their machines did not run. */
   private final Set<Mark> namedReplays = new HashSet<>();
 
   public Divergences(Script script) {
@@ -172,6 +172,8 @@ public final class Divergences {
     boolean hasStopped = hasStopped(host, group);
     Mark mark = mark(host, group);
     int before = mark.divergences;
+    namedReplays.removeIf(each -> each.group == group);
+    named(host, group);
     return () -> !hasStopped || mark.divergences == before;
   }
 
@@ -181,10 +183,10 @@ public final class Divergences {
   }
 
   /**
-   * Notes a further call for a right state. If no machine runs on it, the call names a replay of
+   * Notes a call for a right state. If no machine runs on it, the call names a replay of
    * the log, and the correction holds only if that does not diverge.
    */
-  public void namedAgain(Host host, int group) {
+  public void named(Host host, int group) {
     if (hasStopped(host, group)) {
       namedReplays.add(mark(host, group));
     }
@@ -198,7 +200,6 @@ public final class Divergences {
   /** Notes that a decision for the right state has succeeded. */
   public void correct(int group) {
     corrected.add(group);
-    namedReplays.removeIf(mark -> mark.group == group);
   }
 
   /** Notes that the named state has ended with its disk, so the operator must name a wrong one. */

@@ -186,7 +186,7 @@ public final class DisputeOperator {
           .or(() -> anyOf(divergences.storedRightOn(group)))
           .ifPresentOrElse(
               right -> {
-                divergences.namedAgain(right, group);
+                divergences.named(right, group);
                 name(host, group, right.nodeId(), status -> {});
               },
               () -> giveUpRightState(group));
