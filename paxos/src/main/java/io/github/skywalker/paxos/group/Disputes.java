@@ -16,7 +16,6 @@ import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -178,7 +177,7 @@ public final class Disputes {
       return announce(call);
     }
     MachinesTold named = answers.get(node);
-    boolean canCatchUp = !lagBehindAllLogs(List.of(node), answers);
+    boolean canCatchUp = !new LogReach(roles, answers).excludes(List.of(node));
     if (named == null
         || (named.getIsRevocable() && canCatchUp)
         || !Evidence.UNKNOWN.equals(known.evidence())) {
@@ -194,31 +193,6 @@ public final class Disputes {
             null));
     return ask()
         .thenCompose(told -> named.getIsRevocable() ? cannotCatchUp(node) : tooLate(node, last));
-  }
-
-  /**
-   * Returns whether the states of some nodes can never catch up, because the other members have
-   * deleted values that they lack. A witness or a silent node may have these values.
-   */
-  private boolean lagBehindAllLogs(List<Integer> keepers, Map<Integer, MachinesTold> answers) {
-    if (!roles.witnesses().isEmpty()
-        || !answers.keySet().containsAll(roles.full())
-        || !answers.keySet().containsAll(keepers)) {
-      return false;
-    }
-    long reached =
-        keepers.stream().map(answers::get).mapToLong(MachinesTold::getChosenUpTo).max().orElse(0);
-    List<MachinesTold> logs =
-        answers.values().stream()
-            .sorted(Comparator.comparingLong(MachinesTold::getDeletedUpTo))
-            .toList();
-    for (MachinesTold each : logs) {
-      if (each.getDeletedUpTo() > reached) {
-        return true;
-      }
-      reached = Math.max(reached, each.getChosenUpTo());
-    }
-    return false;
   }
 
   private CompletableFuture<ControlResult> cannotCatchUp(int node) {
@@ -298,7 +272,7 @@ public final class Disputes {
     List<Integer> alike =
         known.isOpen() ? equalTo(node, known, answers) : nodes(answers, each -> !isOverruled(each));
     List<Integer> keepers = alike.stream().filter(each -> !waiting.contains(each)).toList();
-    if (lagBehindAllLogs(keepers, answers)) {
+    if (new LogReach(roles, answers).excludes(keepers)) {
       return cannotCatchUp(node);
     }
     NamedCheckpoint saved = call.saved;

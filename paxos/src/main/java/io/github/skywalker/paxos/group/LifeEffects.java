@@ -7,7 +7,14 @@ import io.github.skywalker.paxos.protocol.life.LifeEffect;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.StateFault;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.protocol.heartbeats.MemberRoles;
+import io.github.skywalker.paxos.protocol.life.DisputeState;
+import io.github.skywalker.paxos.protocol.life.Evidence;
+import io.github.skywalker.proto.MachinesTold;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +35,7 @@ final class LifeEffects implements LifeEffect.Handler {
   private final GroupReads reads;
   private final OutcomeHandler outcomes;
   private final ReplicaSurvey survey;
+  private final Supplier<MemberRoles> roles;
   private final Runnable announce;
 
   /** Null if the node keeps its data in memory. Such a replica is never rebuilt. */
@@ -42,6 +50,7 @@ final class LifeEffects implements LifeEffect.Handler {
       GroupReads reads,
       OutcomeHandler outcomes,
       ReplicaSurvey survey,
+      Supplier<MemberRoles> roles,
       @Nullable RebuildSteps steps,
       Runnable announce) {
     this.context = context;
@@ -52,6 +61,7 @@ final class LifeEffects implements LifeEffect.Handler {
     this.reads = reads;
     this.outcomes = outcomes;
     this.survey = survey;
+    this.roles = roles;
     this.steps = steps;
     this.announce = announce;
   }
@@ -172,7 +182,22 @@ final class LifeEffects implements LifeEffect.Handler {
   @Override
   public void askReplicas(LifeEffect.AskReplicas effect) {
     survey.ask(
-        answers -> life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(answers))));
+        answers -> {
+          life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(answers)));
+          reopenIfNamedStateLags(answers);
+        });
+  }
+
+  /** A member that was silent at the decision has been taken to have the log. Rule H13. */
+  private void reopenIfNamedStateLags(Map<Integer, MachinesTold> others) {
+    DisputeState known = life.view().dispute();
+    if (known.isOverruled() && !known.isOpen() && life.view().isRevocable()) {
+      Map<Integer, MachinesTold> all = new HashMap<>(others);
+      all.put(context.node(), survey.describe().build());
+      if (new LogReach(roles.get(), all).excludesNamedState(known)) {
+        life.post(new LifeEvent.DisputeLearned(known.decision(), Evidence.UNKNOWN));
+      }
+    }
   }
 
   @Override

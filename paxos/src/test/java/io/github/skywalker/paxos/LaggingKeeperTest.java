@@ -1,0 +1,55 @@
+package io.github.skywalker.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.GroupReport.State;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.protocol.life.Remedy;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator names a state from which no log leads to the present. Rule H13. */
+@VirtualTime
+@Tag("extended")
+final class LaggingKeeperTest {
+
+  /** Only the return of the silent member shows that its log begins too late as well. */
+  @Test
+  void theDisputeBeginsAgainIfTheNamedStateCannotCatchUp(@TempDir Path directory)
+      throws IOException {
+    try (FaultyCounters lab = new FaultyCounters(directory)) {
+      lab.write("x", 1);
+      lab.awaitCounts(1, 1, 1);
+      lab.cluster.stop(0);
+      lab.write("x", 100);
+      VirtualBed.pass(Duration.ofSeconds(5));
+      lab.beginDispute(2, FaultyCounters.DIGEST_INSTANCES);
+      lab.cluster.stop(2);
+      lab.start(0);
+      lab.await(0, State.SERVING);
+      Wait.seconds(30).until(() -> lab.report(0).dispute().isPresent());
+      assertEquals(Status.OK, lab.resolve(1, 0).status());
+      lab.await(1, State.REBUILDING);
+
+      lab.start(2);
+
+      Wait.seconds(30)
+          .until(
+              lab.cluster.node(1)::health,
+              health -> health.toString().contains(Remedy.NAME_STATE.advice));
+      ControlResult again = lab.resolve(1, 0);
+      assertEquals(Status.CONFLICT, again.status());
+      assertTrue(again.detail().contains("no member has the log"), again.detail());
+      assertEquals(Status.OK, lab.resolve(1, 1).status());
+      lab.awaitCounts(111, 111, 111);
+    }
+  }
+}
