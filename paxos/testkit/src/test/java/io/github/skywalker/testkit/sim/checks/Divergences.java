@@ -122,7 +122,7 @@ public final class Divergences {
   /** The groups in which a decision for the right state has succeeded. */
   private final Set<Integer> corrected = new HashSet<>();
 
-  /** The replicas that were named as right while their machines did not run. */
+  /** The replicas that were named while their machines did not run. */
   private final Set<Mark> namedReplays = new HashSet<>();
 
   public Divergences(Script script) {
@@ -173,7 +173,6 @@ public final class Divergences {
     Mark mark = mark(host, group);
     int before = mark.divergences;
     namedReplays.removeIf(each -> each.group == group);
-    named(host, group);
     return () -> !hasStopped || mark.divergences == before;
   }
 
@@ -183,13 +182,16 @@ public final class Divergences {
   }
 
   /**
-   * Notes a call for a right state. If no machine runs on it, the call names a replay of
-   * the log, and the correction holds only if that does not diverge.
+   * Returns the action for the success of a call that names a node. If no machine runs there, the
+   * call names a replay of the log, and a correction holds only if that does not diverge.
    */
-  public void named(Host host, int group) {
-    if (hasStopped(host, group)) {
-      namedReplays.add(mark(host, group));
-    }
+  public Runnable naming(int node, int group) {
+    List<Mark> replays =
+        withStates(group)
+            .filter(host -> host.nodeId() == node && hasStopped(host, group))
+            .map(host -> mark(host, group))
+            .toList();
+    return () -> namedReplays.addAll(replays);
   }
 
   /** Whether a dispute compares states after the diverging command. */
@@ -202,9 +204,10 @@ public final class Divergences {
     corrected.add(group);
   }
 
-  /** Notes that the named state has ended with its disk, so the operator must name a wrong one. */
+  /** Notes that the right state is gone or cannot catch up, so the operator names any other one. */
   public void loseRightState(int group) {
     corrected.remove(group);
+    divergedAt.remove(group);
   }
 
   /** Checks that a host does not answer from a state that a decision has overruled. */
@@ -218,7 +221,7 @@ public final class Divergences {
             .thenAccept(
                 answer -> {
                   script.fabric.figures().count("queries after a decision");
-                  if (answer[0] != 0) {
+                  if (answer[0] != 0 && corrected.contains(group)) {
                     script
                         .fabric
                         .judge()

@@ -185,17 +185,14 @@ public final class DisputeOperator {
       anyOf(divergences.holders(group, false))
           .or(() -> anyOf(divergences.storedRightOn(group)))
           .ifPresentOrElse(
-              right -> {
-                divergences.named(right, group);
-                name(host, group, right.nodeId(), status -> {});
-              },
+              right -> name(host, group, right.nodeId(), status -> {}),
               () -> giveUpRightState(group));
     } else {
       name(host, group, anyMember(report), status -> {});
     }
   }
 
-  /** After the faults, all hosts run, so a right state that none of them has is lost. */
+  /** After the faults, all hosts run, so a right state that none of them can use is lost. */
   private void giveUpRightState(int group) {
     if (agenda.hasStopped() && script.hosts.stream().allMatch(Host::isOpen)) {
       divergences.loseRightState(group);
@@ -293,6 +290,7 @@ public final class DisputeOperator {
       then.accept(Status.STOPPED);
       return;
     }
+    Runnable hasNamed = divergences.naming(named, group);
     var unused =
         Script.node(host)
             .control()
@@ -312,6 +310,9 @@ public final class DisputeOperator {
                           failure == null ? result : failure);
                   if (status == Status.OK) {
                     decidedAt.put(group, script.fabric.scheduler().now());
+                    hasNamed.run();
+                  } else if (failure == null && result.detail().contains("no member has the log")) {
+                    giveUpRightState(group);
                   }
                   then.accept(status);
                 });
