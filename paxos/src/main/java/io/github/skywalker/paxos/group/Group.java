@@ -202,7 +202,8 @@ public final class Group {
             : new RebuildSteps(
                 context, services, life, groupLoop, outcomes, shutdown, kept, checkpointing);
     this.effects =
-        new LifeEffects(context, life, groupLoop, reads, outcomes, survey, parts::roles, rebuild, announce);
+        new LifeEffects(
+            context, life, groupLoop, reads, outcomes, survey, parts::roles, rebuild, announce);
   }
 
   private Proposals createProposals(Wiring wiring) {
