@@ -43,8 +43,9 @@ record LogReach(MemberRoles roles, Map<Integer, MachinesTold> answers) {
   /** Returns whether no replica that has the state of the last decision can catch up. */
   boolean excludesNamedState(DisputeState known) {
     Stream<Integer> successors =
-        answers.keySet().stream()
-            .filter(node -> answers.get(node).getState() != MachinesTold.State.OUTDATED);
+        answers.entrySet().stream()
+            .filter(each -> each.getValue().getState() != MachinesTold.State.OUTDATED)
+            .map(Map.Entry::getKey);
     return excludes(Stream.concat(known.decision().keepers().stream(), successors).toList());
   }
 }
