@@ -316,6 +316,19 @@ final class EphemeralDisputesTest {
     assertReadyOnlyWithout(added, lost);
   }
 
+  @Test
+  void aBrokenGroupInDisputeHasOneWarning() {
+    beginDispute(0);
+    lab.throwing.addAll(List.of(0, 1, 2));
+    failAtBad(0, 1, 2);
+    awaitHealth(lab.cluster.node(1), Remedy.CORRECT_MACHINE.advice);
+
+    Health health = lab.cluster.node(1).health();
+
+    assertEquals(Set.of(lab.group), health.brokenGroups());
+    assertEquals(1, health.warnings().size(), health::toString);
+  }
+
   private void replaceThirdByWitness() throws IOException {
     lab.startWitness(6);
     lab.cluster.node(6).ready().join();
