@@ -371,12 +371,11 @@ public final class HealthCheck {
     for (ReadOnlyGroup group : suspects().toList()) { // Names the next step. Rule I9.
       Remedy remedy = Remedy.of(factsOf(group), !managed.lacksCatalog());
       String difference = group.life().dispute().describeDifference(labels);
-      if (difference != null) {
-        found.add(
-            knowsMembers(group) && remedy != Remedy.NONE
-                ? difference + ". " + remedy.advice
-                : difference,
-            group.id());
+      if (difference != null && knowsMembers(group) && remedy != Remedy.NONE) {
+        String fault = unexplained.remove(group.id()) ? BROKEN : "";
+        found.add(fault + difference + ". " + remedy.advice, group.id());
+      } else if (difference != null) {
+        found.add(difference, group.id());
       } else if (servesNothing(group, remedy)) {
         String fault = unexplained.remove(group.id()) ? BROKEN : "the group serves nothing. ";
         found.add(fault + remedy.advice, group.id());
