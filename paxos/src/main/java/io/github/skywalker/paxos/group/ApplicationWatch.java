@@ -32,7 +32,7 @@ final class ApplicationWatch {
   /** Leaves the other members the time to report that the same call hangs for them too. */
   private static final long HAND_OVER_NANOS = LOG_DELAY_NANOS + MAX_DELAY_NANOS;
 
-  /** A shorter hang leaves the node ready, so that one slow query does not take it out. Rule I8. */
+  /** A shorter hang leaves the node ready. So does a query, which any caller can send. Rule I8. */
   private static final long UNREADY_NANOS = 10_000_000_000L;
 
   private final GroupOptions options;
@@ -84,10 +84,11 @@ final class ApplicationWatch {
       observer.machineBlocked(
           options.id(), applier.machines().calls().calledMachine(), Duration.ofNanos(blocked));
     }
+    boolean isLong = blocked > UNREADY_NANOS;
     blocked = Math.max(blocked, parts.reads().blockedNanos());
     boolean hangs = blocked > LOG_DELAY_NANOS && !applier.isLoading();
     boolean hasChanged = hangs != parts.status().hangs();
-    parts.status().setHangs(hangs, hangs && blocked > UNREADY_NANOS);
+    parts.status().setHangs(hangs, hangs && isLong);
     if (hasChanged) {
       isHandOverLogged = false;
       parts.announce().run();
