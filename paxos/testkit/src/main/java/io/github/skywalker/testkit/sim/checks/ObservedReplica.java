@@ -215,7 +215,7 @@ public final class ObservedReplica {
   }
 
   /** The node may delete its log of a managed group from now on. */
-  void mayLeave() {
+  public void mayLeave() {
     mayHaveLeft = true;
   }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.Evenness;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
@@ -18,14 +19,20 @@ import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.IdleGroups;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Waits until a managed cluster without faults has reached the state that its catalog intends. */
 final class Convergence {
+
+  private static final Path SET_ASIDE = Path.of("/data/set-aside").toAbsolutePath();
 
   private final Script script;
   private final Oracle oracle;
@@ -95,13 +102,34 @@ final class Convergence {
       Layout layout = ManagedHosts.layout(host);
       String missing = missingNodes(layout);
       missing = missing != null ? missing : correct(host, layout, drained);
-      missing = missing != null ? missing : Evenness.flaw(layout);
+      missing = missing != null ? missing : flawOfPlaces(layout);
       missing = missing != null ? missing : missingReplicas(host, layout, timers);
       if (missing != null) {
         return "on host " + host.id() + ", " + missing;
       }
     }
     return null;
+  }
+
+  /**
+   * A group avoids a node on which it has failed, until the operator deletes its files. Rule G12.
+   */
+  private @Nullable String flawOfPlaces(Layout layout) {
+    String flaw = Evenness.flaw(layout);
+    for (Host host : flaw == null ? List.<Host>of() : running()) {
+      for (Layout.Group group : layout.groups()) {
+        Path files = SET_ASIDE.resolve(Integer.toString(group.id()));
+        try {
+          if (host.disk().exists(files)) {
+            oracle.group(group.id()).observed(host).mayLeave(); // It was closed before its drop.
+            DurableFiles.deleteTree(host.disk(), files);
+          }
+        } catch (IOException failed) {
+          throw new UncheckedIOException(failed);
+        }
+      }
+    }
+    return flaw;
   }
 
   private String missingNodes(Layout layout) {
