@@ -401,6 +401,12 @@ final class BugsRun {
       decide();
       return false;
     }
+    if (members(report -> report.state() != State.REBUILDING).isEmpty()) {
+      // The keepers may be damaged, while a restart has left an overruled member with their state.
+      withAny(
+          members().stream().filter(states::startsRight).toList(),
+          right -> call(right, "decision", control(right).resolveDispute(group, right.nodeId())));
+    }
     return rightMembers().equals(members());
   }
 }
