@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.simulation.CrashDisk.Operation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,17 +115,21 @@ final class GroupOpenerTest {
   void aFailedStartClosesTheLogAfterAllWrites() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
       cluster.groups = 2;
-      HookedWorld world = cluster.freshWorld(1);
       cluster.startFounders();
-      assertEquals(Status.OK, cluster.propose(1, "v").status());
       cluster.node(1).control().local().removeGroup(1).get(30, TimeUnit.SECONDS);
-      world.faults = // So the log cannot note the checkpoint, not even at the close.
-          (operation, file) ->
-              operation == Operation.WRITE && file.toString().endsWith(".segment")
-                  ? new IOException("as the test says")
-                  : null;
+      cluster.stop(1);
+      Path log = directory.resolve("node-1").resolve("log");
+      Path earlierLog = directory.resolve("earlier-log");
+      TestCluster.copy(log, earlierLog);
+
+      cluster.groups = 1;
+      cluster.start(1);
+      assertEquals(Status.OK, cluster.propose(1, "v").status());
       cluster.node(1).control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
       cluster.stop(1);
+      Files.move(log, directory.resolve("later-log"));
+      Files.move(earlierLog, log);
+      cluster.groups = 2;
 
       Thread starting = Thread.currentThread();
       AtomicBoolean wrote = new AtomicBoolean();

@@ -148,6 +148,9 @@ public final class CheckpointScheduler {
   /** Whether the next checkpoint may share its sync with those of other groups. Rule C21. */
   private volatile boolean sharesSync;
 
+  /** Whether the running checkpoint must fail, because the group has halted without its hint. */
+  private volatile boolean lacksHint;
+
   private volatile boolean closed;
 
   /**
@@ -653,7 +656,8 @@ public final class CheckpointScheduler {
    * Waits until the log shows that an instance is chosen. A start deletes the whole log below a
    * checkpoint that is ahead of the hint. A dispute or a wait needs that log, and so does a machine
    * that cannot load the checkpoint. The deadline is for a replica that writes no hint, and for a
-   * log without space; a slow disk may take any time. Rules C27, H8, K7.
+   * log without space; a slow disk may take any time. A write that has failed halts the group, and
+   * fails the checkpoint. Rules C27, H8, K7.
    */
   private void afterHint(long instance, long began, Runnable then) {
     long waited = clock.nanos() - began;
@@ -661,7 +665,9 @@ public final class CheckpointScheduler {
         cleaner.isShortOfSpace()
             ? waited >= PAUSE_NANOS || !keepsLog()
             : waited >= PAUSE_NANOS && !hint.isWriting();
-    if (closed || hint.storedUpTo() >= instance || givesUp) {
+    boolean isStored = hint.storedUpTo() >= instance;
+    lacksHint = !isStored && replica.haltReason() != null;
+    if (closed || isStored || lacksHint || givesUp) {
       then.run();
     } else {
       long pause = Math.min(LEAST_POLL_NANOS + waited, options.retryPeriod().toNanos());
@@ -711,7 +717,7 @@ public final class CheckpointScheduler {
 
   /** Thread: any. */
   private boolean isWanted(long instance) {
-    return !closed && loaded <= instance;
+    return !closed && !lacksHint && loaded <= instance;
   }
 
   /** Thread: any. */
@@ -814,6 +820,7 @@ public final class CheckpointScheduler {
 
   private void over() {
     running = false;
+    lacksHint = false;
     space.checkpointEnded();
     hasTried = true;
     spaceNeeded = false;

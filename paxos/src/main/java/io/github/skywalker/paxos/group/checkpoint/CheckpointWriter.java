@@ -93,7 +93,7 @@ final class CheckpointWriter {
   private void next() {
     try {
       if (!isWanted.getAsBoolean()) {
-        throw new IOException("the group was closed, or has loaded a later checkpoint");
+        throw new IOException("the group has ended, or has loaded a later checkpoint");
       }
       Path into = directory;
       if (into == null) {

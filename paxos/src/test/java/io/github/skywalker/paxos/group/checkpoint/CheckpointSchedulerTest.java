@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
@@ -25,6 +26,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.protocol.Plain;
 import io.github.skywalker.paxos.protocol.core.ElectionLimit;
+import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.core.Replica;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
@@ -211,6 +213,20 @@ final class CheckpointSchedulerTest {
     hint.storedUpTo = 1;
     pass(1);
     assertEquals(1, taken.getNow(0L));
+  }
+
+  @Test
+  void aCheckpointFailsIfTheLogFailsBeforeItHasTheHint() {
+    hint.storedUpTo = 0;
+    var taken = scheduler.take();
+    apply();
+
+    replica.step(new Event.Halt("the log failed"), now);
+    pass(1);
+
+    assertTrue(taken.isCompletedExceptionally());
+    assertFalse(scheduler.isRunning());
+    assertEquals(List.of(), kept.instances(), "a start would delete the log");
   }
 
   @Test
