@@ -21,6 +21,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -45,6 +46,7 @@ final class LastStateTest {
   private Set<Integer> damaged = Set.of();
   private Set<Integer> throwing = Set.of();
   private Set<Integer> miscounting = Set.of();
+  private Runnable beforeThrow = () -> {};
 
   /** Counts commands. While any state is damaged, no checkpoint succeeds, so the repair lasts. */
   private final class Counter implements QueryMachine, StreamCheckpoint {
@@ -60,6 +62,7 @@ final class LastStateTest {
       if (damaged.contains(place)) {
         throw new DamagedStateException("wrong checksum");
       } else if (throwing.contains(place)) {
+        beforeThrow.run();
         throw new IllegalStateException("duplicate key");
       }
       count += miscounting.contains(place) ? 2 : 1;
@@ -267,12 +270,34 @@ final class LastStateTest {
   }
 
   @Test
-  void aFormerMemberThatWaitsKeepsItsStateAlsoAfterARestart() throws IOException {
+  void aMemberThatWaitsStaysIfItGoesDownJustBeforeAShrink() throws IOException {
     found();
     throwing = Set.of(2);
     write();
     awaitState(2, State.WAITING);
     cluster.stop(2);
+
+    cluster.catalog(0).setReplicas("g", 2).join();
+
+    awaitWarning("have waited at a command, and do not answer");
+    assertEquals(3, LocalReplica.of(cluster.node(0), group).membership().members().size());
+
+    throwing = Set.of();
+    start(2);
+    Wait.seconds(120).until(this::holders, all -> all.size() == 2);
+    assertEquals("1", read());
+  }
+
+  /** The other members never hear of the wait. */
+  @Test
+  void aFormerMemberThatWaitsKeepsItsStateAlsoAfterARestart() throws IOException {
+    found();
+    throwing = Set.of(2);
+    beforeThrow = () -> VirtualBed.current().ports().cut(cluster.node(2).self().port());
+    write();
+    awaitState(2, State.WAITING);
+    cluster.stop(2);
+    beforeThrow = () -> {};
     cluster.catalog(0).setReplicas("g", 2).join();
     Wait.seconds(30)
         .until(() -> LocalReplica.of(cluster.node(0), group).membership().members().size() == 2);
