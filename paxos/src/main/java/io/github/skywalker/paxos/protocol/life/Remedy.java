@@ -22,6 +22,9 @@ public enum Remedy {
   ADD_FOLLOWER(
       "Only a follower has a usable state, and its machines have stopped. Before its node stops,"
           + " make it a member, as with \"skywalker move GROUP MEMBER NODE\""),
+  START_FOLLOWER(
+      "The follower with the named state is down. Start its node. If that state is lost, name"
+          + " another one with \"skywalker resolve-dispute\", or restore a backup"),
   RECOVER_GROUP(
       "The missing members are not expected to return. Start their nodes, or run"
           + " \"skywalker recover-group\""),
@@ -61,6 +64,8 @@ public enum Remedy {
         return group.hasKeepingFollower(each -> each.hasState() && each.executes())
             ? NONE
             : ADD_FOLLOWER;
+      } else if (group.hasKeepingFollower(each -> !each.isUp() && mayReturn(each))) {
+        return START_FOLLOWER;
       }
     } else if (group.most(each -> each.votes() || isComing(each))) {
       return NONE;

@@ -56,8 +56,9 @@ final class WayBackTest {
         });
 
     assertEquals(List.of(), deadEnds.stream().limit(12).toList(), deadEnds.size() + " in all");
-    assertEquals(
-        EnumSet.complementOf(EnumSet.of(Remedy.RECOVER_CLUSTER, Remedy.ADD_FOLLOWER)), used);
+    EnumSet<Remedy> outsideModel =
+        EnumSet.of(Remedy.RECOVER_CLUSTER, Remedy.ADD_FOLLOWER, Remedy.START_FOLLOWER);
+    assertEquals(EnumSet.complementOf(outsideModel), used);
   }
 
   /** The recovery of a group is a command in the catalog. */
@@ -146,7 +147,7 @@ final class WayBackTest {
             "a restore gives up a state");
         yield group.withoutDispute().map(each -> new Place(State.RUNS, each.isWitness(), false));
       }
-      case ADD_FOLLOWER -> throw new Refusal("no follower has a state");
+      case ADD_FOLLOWER, START_FOLLOWER -> throw new Refusal("no follower has a state");
       case RECOVER_CLUSTER -> throw new Refusal("the catalog works");
     };
   }
