@@ -227,11 +227,13 @@ final class Rebuild {
     pauseNanos = Math.max(pauseNanos, nanos);
   }
 
-  /** Notes that a later decision has named this state. Rule H16. */
+  /**
+   * Notes that a later decision has named this state. Its last checkpoint is still completed,
+   * because the new machines may throw before they write one. Rule H16.
+   */
   void revoke() {
     fault =
         StateFault.ofMachines(fault.cause(), "an operator has named this state after another one");
-    mustPreserve = false;
     mustKeepSuspect = false;
     unstoredMark = "";
     mustFetch = false;
@@ -241,7 +243,9 @@ final class Rebuild {
     keepsFiles = true;
     pauseNanos = 0;
     spoil();
-    out.add(new LifeEffect.StopMachines());
+    if (!mustPreserve) {
+      out.add(new LifeEffect.StopMachines());
+    }
   }
 
   /** Machines with the former files are of no use if a fault was found during their creation. */

@@ -413,6 +413,15 @@ final class LifeTest {
     expect(differs, State.SERVING, ""); // The digest of the former state has taken long.
   }
 
+  /** Without that checkpoint, machines that throw soon afterwards have no state to pass on. */
+  @Test
+  void anOverruledReplicaThatIsNamedCompletesItsLastCheckpoint() {
+    start(Origin.TYPE);
+    rebuilds(named(1, 3), "StoreDispute Report Preserve");
+    rebuilds(named(2, 1), "Preserve StoreDispute");
+    rebuilds(done(), "StopMachines Unmark");
+  }
+
   @Test
   void theOnlyMemberContinuesWithAWarning() {
     members = List.of(1);
