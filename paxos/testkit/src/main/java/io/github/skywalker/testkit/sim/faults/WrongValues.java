@@ -45,6 +45,9 @@ final class WrongValues {
   /** The wrong values, by the node that receives them. */
   private final Map<Target, Value> wrong = new HashMap<>();
 
+  /** The highest instance of each group whose value was sent to a receiving outlier. */
+  private final Map<Integer, Long> sentUpTo = new HashMap<>();
+
   WrongValues(Script script, Agenda agenda, Oracle oracle) {
     this.swarm = script.swarm;
     this.fabric = script.fabric;
@@ -78,7 +81,11 @@ final class WrongValues {
     }
     long at = replica.chosenUpTo();
     Value chosen = oracle.group(group).chosen().value(at);
-    if (!chosen.equals(Value.NOOP)) {
+    // A right value that is still on its way would let the outlier outvote a right node.
+    boolean mayArriveRight =
+        at <= sentUpTo.getOrDefault(group, 0L)
+            && !wrong.containsKey(new Target(receiver.id(), group, at));
+    if (!chosen.equals(Value.NOOP) && !mayArriveRight) {
       wrong.put(new Target(receiver.id(), group, at), Value.NOOP);
       figures.count("wrong values taught");
       Learned.Builder learned =
@@ -103,6 +110,10 @@ final class WrongValues {
       return message;
     }
     Learned.Builder learned = message.getLearned().toBuilder();
+    if (isReceiver) {
+      long last = learned.getFirst() + learned.getValuesCount() - 1;
+      sentUpTo.merge(message.getGroup(), learned.getValuesCount() == 0 ? 0 : last, Math::max);
+    }
     for (int i = 0; i < learned.getValuesCount(); i++) {
       Value value = wrong.get(new Target(to, message.getGroup(), learned.getFirst() + i));
       if (value != null) {
