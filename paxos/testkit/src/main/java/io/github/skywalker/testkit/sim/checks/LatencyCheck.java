@@ -10,14 +10,16 @@ import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.Swarm;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
  * Checks how long a proposal takes if one message is lost: at most two retry periods, plus the
  * usual time. Only runs without faults are checked, and only if their disks and links are fast
  * compared to the retry period. In these runs, a proposal is checked if no other one is pending in
- * its group and the master stays the same.
+ * its group, the master stays the same, and few bytes follow it.
  */
 public final class LatencyCheck {
 
@@ -26,6 +28,12 @@ public final class LatencyCheck {
 
   /** The factor by which the slowest disk calls and task switches exceed the usual ones. */
   private static final int SPIKE = 20;
+
+  /** More later bytes may still be queued, and postpone a repetition. Rule A9. */
+  private static final int MAX_LATER_BYTES = 32 << 10;
+
+  /** The most bytes that an entry adds to its payload. */
+  private static final int ENTRY_BYTES = 32;
 
   private final Swarm swarm;
   private final Scheduler scheduler;
@@ -37,8 +45,8 @@ public final class LatencyCheck {
   private final Figures figures;
   private final long usualNanos;
 
-  /** The number of checked proposals that have no answer yet. */
-  private int waiting;
+  /** The checked proposals that have no answer yet, with the bytes that have followed each. */
+  private final Map<Operation, Long> waiting = new LinkedHashMap<>();
 
   public LatencyCheck(Script script, Agenda agenda, Oracle oracle) {
     this.swarm = script.swarm;
@@ -60,12 +68,15 @@ public final class LatencyCheck {
   }
 
   /** Called before a client proposes. */
-  public void asked(Operation operation) {
+  public void asked(Operation operation, int payloadBytes) {
+    waiting.replaceAll(
+        (earlier, bytes) ->
+            earlier.group == operation.group ? bytes + payloadBytes + ENTRY_BYTES : bytes);
     if (isChecked() && areConnected() && !isBusy(operation.group) && hasMaster(operation.group)) {
       operation.checkedFrom = scheduler.now();
       operation.checkedMaster = oracle.group(operation.group).chosen().masterVersion();
       agenda.play("lose a message", this::lose);
-      waiting++;
+      waiting.put(operation, 0L);
     }
   }
 
@@ -76,7 +87,7 @@ public final class LatencyCheck {
    */
   private void lose(SplittableRandom random) {
     boolean loses = random.nextInt(3) == 0;
-    if (loses && waiting == 0 && !fabric.conditions().isToLose()) {
+    if (loses && waiting.isEmpty() && !fabric.conditions().isToLose()) {
       fabric.conditions().loseAfter(1 + random.nextInt(3 * hosts.size()));
     }
   }
@@ -108,10 +119,10 @@ public final class LatencyCheck {
 
   /** Called when an operation has its answer. Checks the time that a proposal took. */
   public void answered(Operation operation) {
-    if (operation.checkedMaster == 0) {
+    Long laterBytes = waiting.remove(operation);
+    if (laterBytes == null || laterBytes > MAX_LATER_BYTES) {
       return;
     }
-    waiting--;
     boolean stayed =
         operation.status == Status.OK
             // At the end of the run some nodes are cut off, maybe also the master.

@@ -187,7 +187,7 @@ public final class Clients {
             ? Payload.of(operation.number, 8 + random.nextInt(swarm.maxPayloadBytes))
             : Payload.carrying(operation.number, drawn.command());
     int length = payload.length;
-    latencyCheck.asked(operation);
+    latencyCheck.asked(operation, length);
     results.calling(operation);
     Bounds bounds = host.process().bounds();
     bounds.proposing(group, length);
