@@ -451,7 +451,8 @@ public final class GroupOptions {
    * The number of instances below the newest checkpoint that stay in the log, so that other nodes
    * can learn them. Instances that the oldest kept checkpoint does not cover stay, too, and so do
    * those that an advancing replica still needs. If disk space is short, only the instances above
-   * the newest checkpoint stay; see {@link NodeOptions#maxLogBytes}.
+   * the newest checkpoint stay; see {@link NodeOptions#maxLogBytes}. A group with a witness keeps
+   * at least twice {@link #windowInstances}.
    *
    * <p>Default: 10,000. Increase it if nodes are often away for long and their checkpoints are
    * large.

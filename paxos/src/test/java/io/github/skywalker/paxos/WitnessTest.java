@@ -110,6 +110,33 @@ final class WitnessTest {
     assertEquals(2, report(2).master().orElseThrow().member().nodeId());
   }
 
+  /** A checkpoint in place of these values would delete the votes, which are their only copy. */
+  @Test
+  void aWitnessThatCrashesLearnsItsLastVotesFromTheLog() throws Exception {
+    create(3);
+    cluster.groupOptions =
+        group ->
+            group.maxProposalBytes(200_000).keptInstances(0).keptCheckpoints(1).windowInstances(2);
+    HookedWorld witness = cluster.freshWorld(WITNESS);
+    awaitReady(cluster.start(1), cluster.start(2), cluster.startWitness(WITNESS));
+    cluster.stop(2);
+    write(1, 10);
+    witness.faults = (operation, file) -> new IOException("as the test says");
+    cluster.stop(WITNESS);
+    long last = cluster.node(1).control().local().checkpoint(0).join();
+    Wait.seconds(30).until(() -> deletedUpTo(1) > 0);
+    cluster.stop(1); // Its next ballot does not confirm these votes.
+
+    cluster.start(1);
+    cluster.freshWorld(WITNESS);
+    cluster.startWitness(WITNESS);
+    Wait.seconds(30).until(() -> report(WITNESS).chosenUpTo() >= last);
+    cluster.stop(1);
+
+    cluster.start(2);
+    assertHasAll(2);
+  }
+
   @Test
   void oneFullFounderAndTheWitnessStartAGroupInWhichTheWitnessOnlyVotes() throws Exception {
     create(3);

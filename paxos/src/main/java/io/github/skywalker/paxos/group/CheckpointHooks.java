@@ -157,6 +157,11 @@ record CheckpointHooks(
   }
 
   @Override
+  public boolean hasWitness() {
+    return !context.isWitness() && status.roles().hasWitness();
+  }
+
+  @Override
   public boolean areCheckpointsIntact() {
     return !kept.markers().unreadable().exists() && checks.areLinksIntact();
   }

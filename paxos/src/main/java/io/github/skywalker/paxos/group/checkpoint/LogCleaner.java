@@ -36,6 +36,11 @@ public final class LogCleaner {
       return Long.MAX_VALUE;
     }
 
+    /** Returns whether this is a full replica of a group that has a witness. */
+    default boolean hasWitness() {
+      return false;
+    }
+
     /** Returns whether the checkpoints can still replace the log. It may read the disk. */
     default boolean areCheckpointsIntact() {
       return true;
@@ -104,9 +109,17 @@ public final class LogCleaner {
     if (!kept.isEmpty()) {
       long newest = kept.get(0);
       long oldest = kept.get(kept.size() - 1);
-      clean(
-          Math.min(Math.min(newest - options.keptInstances(), oldest), replica.unneededByPeers()));
+      clean(Math.min(Math.min(newest - keptInstances(), oldest), replica.unneededByPeers()));
     }
+  }
+
+  /**
+   * After a crash, a witness learns its last votes again, because its hint lags by up to a window
+   * and one instance. A checkpoint in their place would delete these votes. Rule W3.
+   */
+  private long keptInstances() {
+    long forWitness = replica.hasWitness() ? 2L * options.windowInstances() : 0;
+    return Math.max(options.keptInstances(), forWitness);
   }
 
   /** Deletes all instances that the newest checkpoint covers, unless paused. */
