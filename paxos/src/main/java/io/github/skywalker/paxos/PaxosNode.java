@@ -327,6 +327,11 @@ public final class PaxosNode implements Node {
     return peers.admission;
   }
 
+  /** Returns whether a node has reported to this one that it votes in a group. For tests. */
+  boolean hearsVote(int node, int group) {
+    return peers.facts.find(node, group).votes();
+  }
+
   /** Returns the mailbox for messages to a group. */
   Mailbox mailboxOf(int group) {
     return resources.loops().mailboxOf(group);

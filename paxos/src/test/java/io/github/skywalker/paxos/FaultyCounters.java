@@ -247,9 +247,8 @@ final class FaultyCounters implements AutoCloseable {
   void awaitReportOf(int place) {
     Wait.seconds(30).until(() -> cluster.catalog(0).layout().nodes().size() > place);
     for (int old = 0; old < 3; old++) {
-      LocalReplica catalog = LocalReplica.of(cluster.node(old), Catalog.GROUP);
-      Wait.seconds(30)
-          .until(() -> catalog.report().peers().getOrDefault(cluster.id(place), 0L) > 0);
+      PaxosNode node = TestBed.current().inside(cluster.node(old));
+      Wait.seconds(30).until(() -> node.hearsVote(cluster.id(place), Catalog.GROUP));
     }
   }
 
