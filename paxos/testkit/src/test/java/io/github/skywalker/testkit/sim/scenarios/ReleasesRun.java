@@ -250,6 +250,10 @@ final class ReleasesRun {
       }
       await(() -> operator.missingVersion(group));
     }
+    // Without an election, only a proposal decides a vote that the last restarts have left open.
+    for (ReferenceExecution group : releases.groups()) {
+      sound().forEach(host -> awaitService(host, group));
+    }
     await(
         () ->
             releases.groups().stream()
