@@ -131,6 +131,28 @@ final class OutagesRun {
     cluster.settle();
     script.crash(kept);
     groups.forEach(group -> cluster.write(other, group));
+    restartsAloneWhenIdle(other, busy);
+  }
+
+  /** Without peers, only the hint on its disk tells a node which of its votes are chosen. */
+  private void restartsAloneWhenIdle(Host host, int group) {
+    cluster.pass(1);
+    long chosen = chosenUpTo(host, group);
+    cluster.part(List.of(host), List.of(witness));
+    restart(host);
+    cluster.await("an open group", () -> Script.node(host).groups().contains(group));
+    cluster.require(
+        chosenUpTo(host, group) >= chosen,
+        "an idle group stores its hint",
+        "%d instances were chosen, and a start knows of %d",
+        chosen,
+        chosenUpTo(host, group));
+    kept.start();
+    cluster.heal();
+  }
+
+  private static long chosenUpTo(Host host, int group) {
+    return LocalReplica.of(Script.node(host), group).report().chosenUpTo();
   }
 
   /** The returning site reaches only the witness, which has deleted values of one group. */
