@@ -121,6 +121,32 @@ final class MembershipTest {
     }
   }
 
+  /** No record follows the change, so each start finds only a vote for it. Rule M9. */
+  @Test
+  void aGroupWithoutElectionKnowsItsLastChangeAfterARestart() throws Exception {
+    TestCluster cluster = new TestCluster(directory, 3, 4).withStableMasters();
+    cluster.groupOptions = group -> group.useMaster(false);
+    try (cluster) {
+      cluster.startFounders();
+      assertEquals(Status.OK, cluster.propose(1, "x").status());
+      cluster.start(4);
+      await(() -> cluster.machine(4).executed.size() == 1);
+      cluster.stop(4);
+      ControlResult replaced =
+          change(cluster, 1, 0, new MembershipChange.Replace(3, cluster.member(4)));
+      assertEquals(Status.OK, replaced.status(), replaced.detail());
+      for (int node : List.of(1, 2, 3)) {
+        cluster.stop(node);
+      }
+
+      for (int node : List.of(1, 2, 4)) {
+        cluster.start(node);
+      }
+      await(() -> LocalReplica.of(cluster.node(4), 0).membership().contains(4));
+      assertEquals(Status.OK, cluster.propose(4, "from the new one").status());
+    }
+  }
+
   /** Without the vote of the removed member, the others could wait for ever. */
   @Test
   void aRemovedMemberKeepsTheGroupWhileItsVoteIsNeeded() throws Exception {

@@ -54,6 +54,9 @@ final class Instances {
   private long top;
   private long openBytes;
 
+  /** The highest instance with a vote for a membership change; 0 if there was none. */
+  private long changeAt;
+
   private @Nullable LagBudget lagBudget;
 
   /** The bytes that this group has added to {@link #lagBudget}. */
@@ -141,6 +144,11 @@ final class Instances {
         .flatMap(instance -> Objects.requireNonNull(votes.get(instance)).value.entries().stream())
         .map(Skip::of)
         .anyMatch(skip -> skip != null && skip.spans(chosenUpTo));
+  }
+
+  /** Whether this node has voted for a membership change, and knows no result. Rule M9. */
+  boolean hasOpenChange() {
+    return changeAt > chosenUpTo && get(changeAt) != null;
   }
 
   boolean isChosen(long instance) {
@@ -238,6 +246,7 @@ final class Instances {
         chosenUpTo);
     forget(votes.put(instance, new Slot(ballot, value)));
     top = Math.max(top, instance);
+    changeAt = value.kind() == Value.Kind.CHANGE ? Math.max(changeAt, instance) : changeAt;
     openBytes += value.bytes().length;
     updateCharge();
   }

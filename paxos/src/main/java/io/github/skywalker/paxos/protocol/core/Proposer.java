@@ -137,7 +137,7 @@ final class Proposer {
     if (phase != Phase.IDLE) {
       return;
     }
-    boolean needed = options.election() || hasWork || electionTimer.isDemanded(now);
+    boolean needed = hasWork || needsLeader(now);
     if (!mayLead() || !needed || acceptor.protectedFor(self, now) > 0) {
       electionTimer.stop(); // An event comes when one of these conditions changes.
       electionTimer.leave();
@@ -164,11 +164,13 @@ final class Proposer {
       return present.needsClocks(now)
           || (options.election() && leaseMonitor.needsGrants(voters, areSettled, now));
     }
-    boolean mayContend =
-        mayLead()
-            && (options.election() || electionTimer.isDemanded(now))
-            && acceptor.protectedFor(self, now) == 0;
+    boolean mayContend = mayLead() && needsLeader(now) && acceptor.protectedFor(self, now) == 0;
     return phase == Phase.IDLE && mayContend != electionTimer.isWaiting();
+  }
+
+  /** Whether the group needs a leader, also if no request of this node waits. Rule M9. */
+  private boolean needsLeader(long now) {
+    return options.election() || electionTimer.isDemanded(now) || instances.hasOpenChange();
   }
 
   /** Whether this node may contend: it is a full member, and votes. Rules M6, W2. */
