@@ -51,6 +51,9 @@ public final class Divergences {
     /** How often the replica has executed the diverging command with the bug. */
     private int divergences;
 
+    /** The instance that the present machine has reached. A new one may not have loaded yet. */
+    private long reached;
+
     private Mark(Host host, int group) {
       this.host = host;
       this.group = group;
@@ -69,6 +72,10 @@ public final class Divergences {
       }
       script.fabric.trace().event(host.id(), "[%d] diverges at instance %d", group, instance);
       script.fabric.figures().count(Feature.DIVERGING_RELEASES.figure());
+    }
+
+    public void reached(long instance) {
+      reached = instance;
     }
 
     /** Takes the state after an earlier instance. */
@@ -147,6 +154,7 @@ public final class Divergences {
   public List<Host> holders(int group, boolean isWrong) {
     return withStates(group)
         .filter(host -> host.process().applying(group) > divergedAt.getOrDefault(group, 0L))
+        .filter(host -> mark(host, group).reached >= divergedAt.getOrDefault(group, 0L))
         .filter(host -> mark(host, group).isWrong() == isWrong)
         .toList();
   }

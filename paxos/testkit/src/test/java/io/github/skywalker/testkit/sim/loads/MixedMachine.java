@@ -173,6 +173,7 @@ public final class MixedMachine implements QueryMachine, CloseableMachine, Check
 
   private void reached(long instance) {
     executedUpTo = instance;
+    mark.reached(instance);
     storedBookings = transfers.bookings();
     isInherited = false;
   }
