@@ -452,7 +452,7 @@ public final class GroupOptions {
    * can learn them. Instances that the oldest kept checkpoint does not cover stay, too, and so do
    * those that an advancing replica still needs. If disk space is short, only the instances above
    * the newest checkpoint stay; see {@link NodeOptions#maxLogBytes}. A group with a witness keeps
-   * at least twice {@link #windowInstances}.
+   * more than twice {@link #windowInstances}, unless the log needs the space.
    *
    * <p>Default: 10,000. Increase it if nodes are often away for long and their checkpoints are
    * large.

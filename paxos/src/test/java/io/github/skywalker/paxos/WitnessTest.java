@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a static group of the full nodes 1 and 2, and the witness 3. */
 @VirtualTime
@@ -111,12 +113,17 @@ final class WitnessTest {
   }
 
   /** A checkpoint in place of these values would delete the votes, which are their only copy. */
-  @Test
-  void aWitnessThatCrashesLearnsItsLastVotesFromTheLog() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aWitnessThatCrashesLearnsItsLastVotesFromTheLog(int window) throws Exception {
     create(3);
     cluster.groupOptions =
         group ->
-            group.maxProposalBytes(200_000).keptInstances(0).keptCheckpoints(1).windowInstances(2);
+            group
+                .maxProposalBytes(200_000)
+                .keptInstances(0)
+                .keptCheckpoints(1)
+                .windowInstances(window);
     HookedWorld witness = cluster.freshWorld(WITNESS);
     awaitReady(cluster.start(1), cluster.start(2), cluster.startWitness(WITNESS));
     cluster.stop(2);

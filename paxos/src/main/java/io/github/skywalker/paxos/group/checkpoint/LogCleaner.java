@@ -115,10 +115,11 @@ public final class LogCleaner {
 
   /**
    * After a crash, a witness learns its last votes again, because its hint lags by up to a window
-   * and one instance. A checkpoint in their place would delete these votes. Rule W3.
+   * and one instance. It also compares the value at its hint (Rule V1). A checkpoint in their place
+   * would delete these votes. Rule W3.
    */
   private long keptInstances() {
-    long forWitness = replica.hasWitness() ? 2L * options.windowInstances() : 0;
+    long forWitness = replica.hasWitness() ? 2L * options.windowInstances() + 2 : 0;
     return Math.max(options.keptInstances(), forWitness);
   }
 
