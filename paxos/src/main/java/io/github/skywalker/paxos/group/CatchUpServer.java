@@ -55,6 +55,7 @@ public final class CatchUpServer {
       ReplicaStatus status,
       LifeLoop life,
       Applier applier,
+      ReplicaSurvey survey,
       @Nullable GroupCheckpointing checkpointing,
       Grants grants) {}
 
@@ -219,7 +220,10 @@ public final class CatchUpServer {
     }
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing != null) {
-      checkpointing.sending().offer(to.node, from);
+      Runnable offer = () -> checkpointing.sending().offer(to.node, from);
+      group
+          .survey()
+          .unlessLogIsKept(to.node, from, () -> pace.execute(BackgroundJob.CATCH_UP, offer));
     }
   }
 

@@ -10,13 +10,11 @@ import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
-import io.github.skywalker.paxos.protocol.life.DisputeState;
 import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.Remainder;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Survey;
 import io.github.skywalker.proto.MachinesTold;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -129,11 +127,8 @@ public final class GroupCopies {
       Consumer<SortedMap<Integer, MachinesTold>> done =
           answers -> {
             Survey survey = ReplicaSurvey.read(answers);
-            copies.complete(
-                node ->
-                    leaving.contains(node) && isSilentWaiter(node, answers.values())
-                        ? new Copy(node, false, StateCondition.WAITING_IN_DISPUTE)
-                        : told(node, survey));
+            SurveyedWaits waits = new SurveyedWaits(parts.life().view().dispute(), answers);
+            copies.complete(node -> waits.counted(told(node, survey), leaving.contains(node)));
           };
       Runnable ask = () -> parts.survey().ask(asked, done);
       parts.context().loop().execute(ask);
@@ -141,14 +136,6 @@ public final class GroupCopies {
       copies.complete(this::heard); // Older nodes do not answer, and end a replica at any fault.
     }
     return copies.thenApply(known -> decide(step, remainder(leaving, remaining, needed, known)));
-  }
-
-  /** The replicas that have heard a wait notice the silence only at their next survey. Rule K7. */
-  private boolean isSilentWaiter(int node, Collection<MachinesTold> answers) {
-    Stream<DisputeState> told = answers.stream().map(each -> DisputeCodec.read(each.getDispute()));
-    return !factsOf(node).isUp()
-        && Stream.concat(Stream.of(parts.life().view().dispute()), told)
-            .anyMatch(dispute -> dispute.waiters().nodes().contains(node));
   }
 
   private boolean canAnswer(int node) {

@@ -183,7 +183,8 @@ final class LifeEffects implements LifeEffect.Handler {
   public void askReplicas(LifeEffect.AskReplicas effect) {
     survey.ask(
         answers -> {
-          life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(answers)));
+          var counted = survey.waits().withoutEnded(answers);
+          life.post(new LifeEvent.Surveyed(effect.ticket(), ReplicaSurvey.read(counted)));
           reopenIfNamedStateLags(answers);
         });
   }

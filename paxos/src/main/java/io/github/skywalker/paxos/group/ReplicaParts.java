@@ -56,7 +56,7 @@ record ReplicaParts(
 
   CatchUpServer.Source source() {
     return new CatchUpServer.Source(
-        id(), status, life, applier, checkpointing, services.peers().grants());
+        id(), status, life, applier, survey, checkpointing, services.peers().grants());
   }
 
   @Override

@@ -87,22 +87,16 @@ public final class ReplicaSurvey {
     this.applier = applier;
   }
 
+  StoredWaits waits() {
+    return new StoredWaits(context, services, status, life);
+  }
+
   /* Questions. */
 
   /** Asks the members and followers, and passes on their answers by node id. */
   void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
-    forgetGoneWaiters();
+    waits().forgetGone();
     ask(this::runningReplicas, then);
-  }
-
-  private void forgetGoneWaiters() {
-    for (int node : life.view().dispute().waiters().nodes()) {
-      boolean isMember = status.view().membership().contains(node);
-      if (services.facts().hasLostState(node, isMember)
-          || (!isMember && peers.facts().find(node, context.options().id()).isAbsent())) {
-        life.post(new LifeEvent.ReplicaGone(node));
-      }
-    }
   }
 
   /** Asks some nodes, and passes on their answers by node id. */
@@ -252,6 +246,27 @@ public final class ReplicaSurvey {
             && own.instance() == answer.getFailedAt());
   }
 
+  /**
+   * Runs the offer of a checkpoint, unless it would replace a state that has waited at a command
+   * and can still catch up from a log. Rule K7. Thread: any.
+   *
+   * @param from the first instance that the node has asked for
+   */
+  void unlessLogIsKept(int node, long from, Runnable offer) {
+    if (from == 1 || !waits().mayInclude(node, runningReplicas())) {
+      offer.run();
+      return;
+    }
+    Consumer<SortedMap<Integer, MachinesTold>> done =
+        answers -> {
+          SurveyedWaits known = new SurveyedWaits(life.view().dispute(), answers);
+          if (!known.mayKeepLogFor(node, from, status.roles().fullExcept(context.node()))) {
+            offer.run();
+          }
+        };
+    context.loop().execute(() -> ask(done));
+  }
+
   /** Asks a node to offer a checkpoint of an instance, or of a later one. */
   void askForCheckpoint(int node, long instance) {
     send(
@@ -303,10 +318,8 @@ public final class ReplicaSurvey {
 
   private void answer(int node, MachinesAsked question) {
     learn(question.getDispute());
-    if (question.getWaitsAt() > 0 && !context.isWitness()) {
-      life.step(
-          new LifeEvent.WaitHeard(
-              node, question.getWaitsAt(), question.getDispute().getDecision().getRound()));
+    if (!context.isWitness()) {
+      waits().learn(node, question);
     }
     if (question.getPlansSkip()) { // Version 0.7.0 does not tell the instance.
       long planned = question.getDispute().getSkipPlannedAt();

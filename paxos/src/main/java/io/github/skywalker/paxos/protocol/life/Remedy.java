@@ -12,7 +12,8 @@ public enum Remedy {
   REPAIR_MEMBERS(
       "Start the members that are down, and correct the faults that the others report. If they are"
           + " lost for good, recover the group; if the catalog lacks its majority too, recover that"
-          + " first"),
+          + " first. If only the state that a decision has named is lost, name another one with"
+          + " \"skywalker resolve-dispute\""),
   NAME_STATE(
       "See \"skywalker dispute GROUP\", and name the right one with \"skywalker resolve-dispute"
           + " GROUP NODE\""),
