@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AbsentWaiterTest {
   private static final int WAITER = 2;
   private static final int SPARE = 3;
+  private static final int PLACES = 5;
   private static final int COMMANDS = 20;
 
   @TempDir Path directory;
@@ -36,7 +37,7 @@ final class AbsentWaiterTest {
   private int group;
   private boolean isCorrected;
   private Duration timeOfCommand = Duration.ZERO;
-  private final Counter[] machines = new Counter[SPARE + 1];
+  private final Counter[] machines = new Counter[PLACES];
 
   /** Only the machine of the waiter counts, and it throws at the command after the first ones. */
   private final class Counter implements StateMachine, StreamCheckpoint {
@@ -78,7 +79,7 @@ final class AbsentWaiterTest {
 
   @BeforeEach
   void letOneMemberWait() throws IOException {
-    cluster = new ManagedCluster(directory, SPARE + 1);
+    cluster = new ManagedCluster(directory, PLACES);
     for (int place = 0; place < SPARE; place++) {
       start(place);
     }
@@ -187,5 +188,29 @@ final class AbsentWaiterTest {
 
     Wait.seconds(60).until(() -> report(WAITER).appliedUpTo() >= chosen);
     assertEquals(COMMANDS + 101, machines[WAITER].count);
+  }
+
+  /** It knows none of the present members, and their logs no longer show the changes. Rule H17. */
+  @Test
+  void itFetchesTheNamedStateAfterAllOtherMembersWereReplaced() throws IOException {
+    cluster.stop(WAITER);
+    write(COMMANDS);
+    assertEquals(
+        Status.OK, cluster.node(0).control().resolveDispute(group, cluster.id(0)).join().status());
+    for (int place = SPARE; place < PLACES; place++) {
+      start(place);
+      cluster.node(place).ready().join();
+      int former = place - SPARE;
+      cluster.catalog(0).moveReplica("g", cluster.id(former), cluster.id(place)).join();
+      Wait.seconds(60).until(() -> !cluster.node(former).groups().contains(group));
+    }
+    long chosen = report(SPARE).chosenUpTo();
+
+    isCorrected = true;
+    start(WAITER);
+
+    Wait.seconds(60).until(() -> cluster.node(WAITER).groups().contains(group));
+    Wait.seconds(60).until(() -> report(WAITER), now -> now.appliedUpTo() >= chosen);
+    assertEquals(0, machines[WAITER].count);
   }
 }

@@ -218,6 +218,7 @@ public final class ReplicaSurvey {
         machines,
         answer.getAppliedUpTo(),
         answer.getChosenUpTo(),
+        answer.getDeletedUpTo(),
         answer.getFailedAt(),
         answer.getMayDelete(),
         answer.getDispute().hasEvidence());

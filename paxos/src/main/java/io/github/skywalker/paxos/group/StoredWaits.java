@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.group;
 
 import com.google.common.collect.Maps;
-import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Waiters;
+import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.proto.MachinesAsked;
 import io.github.skywalker.proto.MachinesTold;
 import java.util.Collection;

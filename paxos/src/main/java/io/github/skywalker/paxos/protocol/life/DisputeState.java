@@ -188,7 +188,13 @@ public record DisputeState(
   /** Whether a keeper or a member runs. Any other follower never becomes a source. Rule H17. */
   boolean hasRunningSource(Survey survey, Situation now) {
     return survey.nodes(Survey.Answer::runs).stream()
-        .anyMatch(node -> decision.keepers().contains(node) || now.fullMembers().contains(node));
+        .anyMatch(node -> decision.keepers().contains(node) || mayBeMember(node, survey, now));
+  }
+
+  /** This replica cannot learn of a new member whose log no longer holds the change. */
+  private static boolean mayBeMember(int node, Survey survey, Situation now) {
+    return now.fullMembers().contains(node)
+        || survey.nodes(answer -> answer.deletedUpTo() > now.chosenUpTo()).contains(node);
   }
 
   /** Lets the members that serve, or else wait, succeed the keepers that do not. Rules H17, I3. */
@@ -202,7 +208,7 @@ public record DisputeState(
       return this;
     }
     List<Integer> successors =
-        survey.nodes(serves).stream().filter(now.fullMembers()::contains).toList();
+        survey.nodes(serves).stream().filter(node -> mayBeMember(node, survey, now)).toList();
     return new DisputeState(
         decision.withKeepers(successors), evidence, since, standing, waiters, skipPlannedAt);
   }

@@ -29,6 +29,7 @@ public record Survey(SortedMap<Integer, Answer> answers) {
   /**
    * The answer of one replica.
    *
+   * @param deletedUpTo the last instance that its log no longer holds
    * @param failedAt the instance at which a machine has failed; 0 if none has
    * @param mayDelete whether the replica is about to delete its state. Rule H5.
    * @param isInDispute whether the replica knows of different digests. Rule H8.
@@ -37,6 +38,7 @@ public record Survey(SortedMap<Integer, Answer> answers) {
       Machines machines,
       long appliedUpTo,
       long chosenUpTo,
+      long deletedUpTo,
       long failedAt,
       boolean mayDelete,
       boolean isInDispute) {

@@ -31,10 +31,10 @@ final class LifeTest {
 
   private static final long CHOSEN = 10;
   private static final Answer HEALTHY =
-      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false);
-  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, false, false);
+      new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false);
+  private static final Answer BEHIND = new Answer(Machines.RUNNING, 3, 3, 0, 0, false, false);
   private static final Answer FAILED =
-      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, CHOSEN, false, false);
+      new Answer(Machines.FAILED, CHOSEN - 1, CHOSEN, 0, CHOSEN, false, false);
   private static final LifeEvent THROWS =
       new LifeEvent.MachineFailed(
           new MachineFailure(7, CHOSEN, 1001, "bug", null, List.of()), false);
@@ -228,7 +228,7 @@ final class LifeTest {
 
   @Test
   void aStaticReplicaAsksForARestartUnlessItHasFailedInTheReplay() {
-    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, false, false);
+    Answer ahead = new Answer(Machines.RUNNING, CHOSEN + 1, CHOSEN, 0, 0, false, false);
     for (long instance : List.of(CHOSEN + 1, CHOSEN)) {
       start(Origin.PROGRAM);
       expect(thrown(instance, null), State.WAITING, "KeepLog AskReplicas");
@@ -385,7 +385,7 @@ final class LifeTest {
 
   @Test
   void aMemberThatServesIsAskedWhileTheKeepersAreSilent() {
-    Answer serving = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, false, false);
+    Answer serving = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, false, false);
     Survey withoutKeeper = new Survey(new TreeMap<>(Map.of(2, serving)));
     fetchesFromThird();
     rebuilds(
@@ -442,8 +442,8 @@ final class LifeTest {
   @Test
   void theStateIsDeletedFirstOnlyWhileAllOtherFullMembersKeepIt() {
     start(Origin.PROGRAM);
-    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, true, false);
-    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, false, false);
+    Answer deleting = new Answer(Machines.RUNNING, CHOSEN, CHOSEN, 0, 0, true, false);
+    Answer rebuilding = new Answer(Machines.OUTDATED, CHOSEN, CHOSEN, 0, 0, false, false);
     for (Answer doubtful : List.of(BEHIND, FAILED, deleting, rebuilding)) {
       expect(NO_ROOM, State.SERVING, "AskReplicas");
       assertTrue(life.view().mayDelete());
