@@ -17,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,7 @@ final class AbsentWaiterTest {
   }
 
   @BeforeEach
-  void letOneMemberWait() throws IOException {
+  void found() throws IOException {
     cluster = new ManagedCluster(directory, PLACES);
     for (int place = 0; place < SPARE; place++) {
       start(place);
@@ -87,6 +88,9 @@ final class AbsentWaiterTest {
     Wait.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
     group = cluster.catalog(0).createGroup("g", "counter", 3).join();
     cluster.awaitSettled(0, layout -> layout.groups().size() == 2);
+  }
+
+  private void letOneMemberWait() {
     write(COMMANDS + 1);
     Wait.seconds(30).until(() -> report(WAITER).state(), State.WAITING::equals);
   }
@@ -124,7 +128,9 @@ final class AbsentWaiterTest {
         .until(
             () ->
                 IntStream.range(0, WAITER)
-                    .mapToObj(place -> cluster.node(place).health().warnings())
+                    .mapToObj(cluster::node)
+                    .filter(Objects::nonNull)
+                    .map(node -> node.health().warnings())
                     .toList(),
             warnings -> warnings.toString().contains(part));
   }
@@ -138,6 +144,7 @@ final class AbsentWaiterTest {
 
   @Test
   void aShrinkRemovesNoMemberWhileItExecutesItsLogAgain() throws IOException {
+    letOneMemberWait();
     wantTwoMembers();
     cluster.stop(WAITER);
     timeOfCommand = Duration.ofMillis(500);
@@ -151,6 +158,7 @@ final class AbsentWaiterTest {
 
   @Test
   void aShrinkKeepsItIfItsDiskFails() {
+    letOneMemberWait();
     wantTwoMembers();
     cluster.worlds.get(WAITER).faults = (operation, file) -> new IOException("as the test says");
 
@@ -163,6 +171,7 @@ final class AbsentWaiterTest {
   /** The move begins before the members notice the silence, so its target has heard no wait. */
   @Test
   void theCheckpointOfAFollowerDoesNotReplaceItsState() throws IOException {
+    letOneMemberWait();
     start(SPARE);
     cluster.node(SPARE).ready().join();
     cluster.catalog(0).drain(cluster.id(WAITER)).join();
@@ -190,9 +199,29 @@ final class AbsentWaiterTest {
     assertEquals(COMMANDS + 101, machines[WAITER].count);
   }
 
+  /** Its checkpoint precedes the next survey of the member that has heard the wait. */
+  @Test
+  void aMemberThatHasMissedTheWaitKeepsItsLog() throws IOException {
+    cluster.stop(1);
+    letOneMemberWait();
+    VirtualBed.pass(Duration.ofSeconds(8));
+    cluster.stop(WAITER);
+    awaitWarning("have waited at a command, and do not answer");
+    long chosen = report(0).chosenUpTo();
+
+    start(1);
+    Wait.seconds(30)
+        .until(() -> cluster.node(1).groups().contains(group) && report(1).appliedUpTo() >= chosen);
+    cluster.node(1).control().local().checkpoint(group).join();
+
+    VirtualBed.pass(Duration.ofSeconds(5));
+    assertEquals(report(1).chosenUpTo(), report(1).logInstances());
+  }
+
   /** It knows none of the present members, and their logs no longer show the changes. Rule H17. */
   @Test
   void itFetchesTheNamedStateAfterAllOtherMembersWereReplaced() throws IOException {
+    letOneMemberWait();
     cluster.stop(WAITER);
     write(COMMANDS);
     assertEquals(

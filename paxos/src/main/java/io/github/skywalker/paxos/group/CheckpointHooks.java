@@ -153,7 +153,9 @@ record CheckpointHooks(
 
   @Override
   public long unneededByPeers() {
-    return services.peers().catchUp().readers().unneededUpTo(context.options().id());
+    return new StoredWaits(context, services, status, life).mayLackOne()
+        ? 0
+        : services.peers().catchUp().readers().unneededUpTo(context.options().id());
   }
 
   @Override

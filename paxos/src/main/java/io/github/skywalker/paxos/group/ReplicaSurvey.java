@@ -261,7 +261,7 @@ public final class ReplicaSurvey {
     Consumer<SortedMap<Integer, MachinesTold>> done =
         answers -> {
           SurveyedWaits known = new SurveyedWaits(life.view().dispute(), answers);
-          if (!known.mayKeepLogFor(node, from, status.roles().fullExcept(context.node()))) {
+          if (!known.mayKeepLogFor(node, from, context.node(), status.roles().full())) {
             offer.run();
           }
         };

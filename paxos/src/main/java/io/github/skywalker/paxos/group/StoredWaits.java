@@ -56,6 +56,18 @@ record StoredWaits(
   }
 
   /**
+   * Returns whether a member may have a silent waiter of which this replica has yet to hear.
+   * Thread: any.
+   */
+  boolean mayLackOne() {
+    List<ReplicaFacts> others =
+        status.roles().fullExcept(context.node()).stream().map(this::factsOf).toList();
+    return !context.isWitness()
+        && others.stream().anyMatch(each -> !each.isOpen())
+        && others.stream().anyMatch(each -> each.copy().condition().isInDispute());
+  }
+
+  /**
    * Returns whether this replica or another one may have stored a wait of a node. The heartbeats of
    * a replica with a silent waiter report a dispute. Thread: any.
    */

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.protocol.heartbeats.Majority;
 import io.github.skywalker.paxos.protocol.heartbeats.StateCondition;
 import io.github.skywalker.paxos.protocol.life.Copy;
 import io.github.skywalker.paxos.protocol.life.DisputeState;
@@ -33,15 +34,19 @@ record SurveyedWaits(DisputeState own, Map<Integer, MachinesTold> answers) {
    * Returns whether another replica may keep the log that a node needs, because it has waited.
    *
    * @param from the first instance that the node has asked for
-   * @param members the other full members. One that has not answered may keep the log.
+   * @param members the full members. Unless most have answered, the others may keep the log.
    */
-  boolean mayKeepLogFor(int node, long from, Collection<Integer> members) {
+  boolean mayKeepLogFor(int node, long from, int self, Collection<Integer> members) {
     if (instanceOf(node) == 0) {
       return false;
     }
     MachinesTold its = answers.get(node);
     long held = Math.max(from - 1, its == null ? 0 : its.getChosenUpTo());
-    return members.stream().anyMatch(member -> member != node && !answers.containsKey(member))
+    long heard =
+        members.stream()
+            .filter(each -> each == node || each == self || answers.containsKey(each))
+            .count();
+    return !Majority.isReached((int) heard, members.size())
         || answers.values().stream()
             .anyMatch(each -> each.getDeletedUpTo() <= held && each.getChosenUpTo() > held);
   }

@@ -31,7 +31,7 @@ public final class LogCleaner {
     /** Returns the instance above which the log stays, even if a checkpoint covers it. */
     long deletableUpTo();
 
-    /** Returns the instance above which other replicas are still learning from this log. */
+    /** Returns the instance above which other replicas learn from this log, or may need it. */
     default long unneededByPeers() {
       return Long.MAX_VALUE;
     }
