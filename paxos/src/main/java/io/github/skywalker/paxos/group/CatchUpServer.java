@@ -221,9 +221,7 @@ public final class CatchUpServer {
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing != null) {
       Runnable offer = () -> checkpointing.sending().offer(to.node, from);
-      group
-          .survey()
-          .unlessLogIsKept(to.node, from, () -> pace.execute(BackgroundJob.CATCH_UP, offer));
+      group.survey().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
     }
   }
 

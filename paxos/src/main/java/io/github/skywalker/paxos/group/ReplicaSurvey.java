@@ -252,8 +252,9 @@ public final class ReplicaSurvey {
    * and can still catch up from a log. Rule K7. Thread: any.
    *
    * @param from the first instance that the node has asked for
+   * @param later runs the offer if a survey precedes it
    */
-  void unlessLogIsKept(int node, long from, Runnable offer) {
+  void unlessLogIsKept(int node, long from, Runnable offer, Executor later) {
     if (from == 1 || !waits().mayInclude(node, runningReplicas())) {
       offer.run();
       return;
@@ -262,7 +263,7 @@ public final class ReplicaSurvey {
         answers -> {
           SurveyedWaits known = new SurveyedWaits(life.view().dispute(), answers);
           if (!known.mayKeepLogFor(node, from, context.node(), status.roles().full())) {
-            offer.run();
+            later.execute(offer);
           }
         };
     context.loop().execute(() -> ask(done));
