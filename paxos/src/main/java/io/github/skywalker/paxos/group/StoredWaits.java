@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import com.google.common.collect.Maps;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
+import io.github.skywalker.paxos.protocol.life.LifeView;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.paxos.protocol.life.Waiters;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -56,13 +57,15 @@ record StoredWaits(
   }
 
   /**
-   * Returns whether a member may have a silent waiter of which this replica has yet to hear.
-   * Thread: any.
+   * Returns whether a member may have a silent waiter of which this replica has yet to hear. After
+   * a decision, heartbeats may still report the dispute that it has ended. Thread: any.
    */
   boolean mayLackOne() {
     List<ReplicaFacts> others =
         status.roles().fullExcept(context.node()).stream().map(this::factsOf).toList();
+    LifeView now = life.view();
     return !context.isWitness()
+        && now.dispute().decision().instance() <= now.replayUpTo()
         && others.stream().anyMatch(each -> !each.isOpen())
         && others.stream().anyMatch(each -> each.copy().condition().isInDispute());
   }
