@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,13 +50,25 @@ public final class CatchUpServer {
   /** Streams that have ended are removed when there are more than this many. */
   private static final int KEPT_STREAMS = 1024;
 
+  /** Decides whether a node is offered a checkpoint. */
+  interface Offers {
+    /**
+     * Runs an offer, unless it would replace a state that has waited at a command and can still
+     * catch up from a log. Rule K7.
+     *
+     * @param from the first instance that the node has asked for
+     * @param later runs the offer if a survey precedes it
+     */
+    void unlessLogIsKept(int node, long from, Runnable offer, Executor later);
+  }
+
   /** The replica whose values are sent. */
   record Source(
       int id,
       ReplicaStatus status,
       LifeLoop life,
       Applier applier,
-      ReplicaSurvey survey,
+      Offers offers,
       @Nullable GroupCheckpointing checkpointing,
       Grants grants) {}
 
@@ -221,7 +234,7 @@ public final class CatchUpServer {
     GroupCheckpointing checkpointing = group.checkpointing();
     if (checkpointing != null) {
       Runnable offer = () -> checkpointing.sending().offer(to.node, from);
-      group.survey().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
+      group.offers().unlessLogIsKept(to.node, from, offer, pace.of(BackgroundJob.CATCH_UP));
     }
   }
 

@@ -56,7 +56,13 @@ record ReplicaParts(
 
   CatchUpServer.Source source() {
     return new CatchUpServer.Source(
-        id(), status, life, applier, survey, checkpointing, services.peers().grants());
+        id(),
+        status,
+        life,
+        applier,
+        survey::unlessLogIsKept,
+        checkpointing,
+        services.peers().grants());
   }
 
   @Override

@@ -46,7 +46,7 @@ record SurveyedWaits(DisputeState own, Map<Integer, MachinesTold> answers) {
         members.stream()
             .filter(each -> each == node || each == self || answers.containsKey(each))
             .count();
-    return !Majority.isReached((int) heard, members.size())
+    return !Majority.isReached(heard, members.size())
         || answers.values().stream()
             .anyMatch(each -> each.getDeletedUpTo() <= held && each.getChosenUpTo() > held);
   }
