@@ -165,10 +165,7 @@ final class SizesRun {
 
   /** The only other node of the zone has no room for one group, so the drain waits. Rule G17. */
   private void drainWithoutRoom() {
-    Layout.Group large =
-        Collections.max(groupsOn(first), Comparator.comparingLong(Layout.Group::bytes));
-    second.storage().leaveFree(SMALL_DISK, RESERVE + large.bytes() / 2);
-    rest();
+    Layout.Group large = leaveNoRoomForLargest();
     cluster.call("the drain", () -> ManagedScript.catalog(witness).drain(first.nodeId()));
     cluster.pass(QUIET_LEASES);
     Layout.Group now = layout().group(large.name()).orElseThrow();
@@ -181,6 +178,16 @@ final class SizesRun {
         layout().notes());
     second.storage().reportVolume(SMALL_DISK, 0);
     cluster.await(100, "the end of the drain", () -> groupsOn(first).isEmpty());
+  }
+
+  /** A move away from the full disk frees room again. */
+  private Layout.Group leaveNoRoomForLargest() {
+    long before = bytesOn(second);
+    Layout.Group large =
+        Collections.max(groupsOn(first), Comparator.comparingLong(Layout.Group::bytes));
+    second.storage().leaveFree(SMALL_DISK, RESERVE + large.bytes() / 2);
+    rest();
+    return bytesOn(second) < before ? leaveNoRoomForLargest() : large;
   }
 
   /** Checks the zones, and that no replica returns to a node within a step. */
