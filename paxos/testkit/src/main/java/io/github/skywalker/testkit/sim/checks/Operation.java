@@ -47,6 +47,9 @@ public final class Operation {
   /** The reason for the status; empty if there is none. */
   public String detail = "";
 
+  /** The time from the last hang of its node's disk until the answer. */
+  public long nanosAfterHang;
+
   /** The instance that contains the operation in the chosen log; 0 if none does. */
   public long executedAt;
 

@@ -83,6 +83,7 @@ public final class ResultChecker {
       judge.fail("one result for each operation", "%s was answered by a dead process", operation);
     }
     operation.status = status;
+    operation.nanosAfterHang = operation.process.host().nanosSinceHang();
   }
 
   /** Checks the result of a proposal. */

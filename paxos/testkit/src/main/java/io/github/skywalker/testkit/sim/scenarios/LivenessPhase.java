@@ -476,7 +476,7 @@ final class LivenessPhase {
   private boolean metLastHang(Operation operation) {
     Host host = operation.process.host();
     return operation.detail.equals("the disk of node " + host.id() + " does not answer")
-        && host.hasHungWithin(NOTICE_NANOS + swarm.retryNanos);
+        && operation.nanosAfterHang < NOTICE_NANOS + swarm.retryNanos;
   }
 
   /** Describes a final operation that must be repeated; null if there is none. */

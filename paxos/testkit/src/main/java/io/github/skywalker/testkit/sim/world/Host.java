@@ -526,9 +526,9 @@ public final class Host {
     hangsUntil = Math.max(hangsUntil, time); // A write that hangs already does not end sooner.
   }
 
-  /** Whether the disk has hung within some time before now. */
-  public boolean hasHungWithin(long nanos) {
-    return hangsUntil != 0 && fabric.scheduler().now() - hangsUntil < nanos;
+  /** Returns the time since the disk has last hung; the largest value if it never has. */
+  public long nanosSinceHang() {
+    return hangsUntil == 0 ? Long.MAX_VALUE : fabric.scheduler().now() - hangsUntil;
   }
 
   /** Returns how long the next task of the log must wait for the disk. */
