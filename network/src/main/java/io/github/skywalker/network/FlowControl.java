@@ -159,6 +159,11 @@ public final class FlowControl implements Network, Flow {
   }
 
   @Override
+  public void disconnect(int node) {
+    network.disconnect(node);
+  }
+
+  @Override
   public Optional<String> failure(int node) {
     return network.failure(node);
   }

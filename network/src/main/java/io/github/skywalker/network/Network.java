@@ -124,6 +124,12 @@ public interface Network extends AutoCloseable {
   /** Closes the connections that a peer has opened. */
   default void closeIncoming(int node) {}
 
+  /** Ends the contact with a peer. Unlike after {@link #forget}, both nodes dial again as usual. */
+  default void disconnect(int node) {
+    redial(node, Lane.PROMPT);
+    closeIncoming(node);
+  }
+
   /** Finds the present addresses of a host name. A name without any stands for itself. */
   default CompletableFuture<List<Address>> resolve(Address name) {
     return CompletableFuture.completedFuture(List.of(name));

@@ -149,6 +149,11 @@ final class VirtualNetwork implements Network {
   }
 
   @Override
+  public void disconnect(int node) {
+    execute(() -> Optional.ofNullable(peers.get(node)).ifPresent(VirtualPeer::disconnect));
+  }
+
+  @Override
   public Optional<String> failure(int node) {
     return Optional.ofNullable(peers.get(node)).flatMap(VirtualPeer::failure);
   }

@@ -74,6 +74,10 @@ final class VirtualPeer {
 
   void forget() {
     isForgotten = true;
+    disconnect();
+  }
+
+  void disconnect() {
     List.copyOf(out.values()).forEach(VirtualConnection::endByCaller);
     List.copyOf(in.values()).forEach(VirtualConnection::endByCalled);
   }

@@ -17,6 +17,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.UpgradeStep;
@@ -24,6 +25,7 @@ import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +90,27 @@ final class FormatUpgradeTest {
       assertEquals(NEW, cluster.node(3).formats());
       cluster.start(1).ready().get(30, TimeUnit.SECONDS);
       await(() -> allUse(cluster, NEW, 1, 2, 3));
+    }
+  }
+
+  /** Each of the two closes its connections to the other, so that it learns the format later. */
+  @Test
+  void foundersThatHaveLeftEachOtherOutConnectAgain() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.freshWorld(1).loses = Envelope::hasUpgrade;
+      List<HookedWorld> silent = List.of(cluster.freshWorld(2), cluster.freshWorld(3));
+      silent.forEach(world -> world.loses = Envelope::hasUpgradeAnswer);
+      VirtualBed.current().ports().separate(Duration.ofMillis(200));
+      for (int id = 1; id <= 3; id++) {
+        cluster.start(id);
+      }
+      VirtualBed.pass(Duration.ofSeconds(8));
+      silent.forEach(world -> world.loses = message -> false);
+      await(() -> allUse(cluster, NEW, 1, 2, 3));
+
+      cluster.stop(1);
+
+      assertEquals(Status.OK, cluster.propose(2, "without the first").status());
     }
   }
 

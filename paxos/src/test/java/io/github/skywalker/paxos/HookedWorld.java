@@ -389,6 +389,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public void disconnect(int node) {
+      network.disconnect(node);
+    }
+
+    @Override
     public Optional<String> failure(int node) {
       return network.failure(node);
     }

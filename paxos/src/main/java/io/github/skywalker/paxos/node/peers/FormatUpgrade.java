@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -424,7 +423,8 @@ public final class FormatUpgrade {
       if (step != UpgradeStep.FINISH && until - clock.nanos() <= 0) {
         until = clock.nanos() + STEP_NANOS;
         if (canDoWithout(pending)) {
-          pending.forEach(this::reconnect);
+          // A node that is left out learns the format only when it connects.
+          pending.forEach(network::disconnect);
         }
       }
       List<Integer> absent = pending.stream().filter(node -> !isConnected(node)).toList();
@@ -438,12 +438,6 @@ public final class FormatUpgrade {
       return !directory.awaitsFormat()
           || hasMajority(
               node -> node == self.nodeId() || (nodes.containsKey(node) && !others.contains(node)));
-    }
-
-    /** A node that is left out learns the format only when it connects. */
-    private void reconnect(int node) {
-      network.forget(node);
-      network.know(Objects.requireNonNull(nodes.get(node)));
     }
 
     private Upgrade question() {
