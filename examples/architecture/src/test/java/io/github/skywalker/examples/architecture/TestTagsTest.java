@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,6 +64,22 @@ class TestTagsTest {
         && job.matches(".*-pl " + use.module() + "[ ,].*")
         && job.matches(".* " + OPTIONS.get(use.tag()) + "\\b.*")
         && (!job.contains("-Dtest=") || job.matches(".* -Dtest=" + use.className() + "( .*)?"));
+  }
+
+  /** {@code MutantTest} fails if it gets no variant to run. */
+  @Test
+  void eachJobOfVariantsHasOneWithSeeds() throws Exception {
+    List<String> files =
+        outputOf(".ci/jobs").stream()
+            .filter(job -> job.startsWith("variants/"))
+            .map(job -> job.replaceAll(".*-Dmutants.file=", ""))
+            .toList();
+
+    assertFalse(files.isEmpty());
+    for (String file : files) {
+      Path variants = Builds.ROOT.resolve("paxos/testkit/src/test/resources/mutants").resolve(file);
+      assertTrue(Files.readString(variants).contains("\nseeds: "), file);
+    }
   }
 
   /** The steps look for the tag in the source of a class, and keep one report for each class. */
