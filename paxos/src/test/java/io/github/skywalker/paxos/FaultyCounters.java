@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupReport;
@@ -169,6 +170,10 @@ final class FaultyCounters implements AutoCloseable {
       cluster.node(place).ready().join();
     }
     group = cluster.catalog(0).createGroup("g", "counter", 3).join();
+    // A node that stops before it has opened a new group can be ready without it.
+    Wait.seconds(30)
+        .until(
+            () -> cluster.runningNodes().stream().allMatch(node -> node.groups().contains(group)));
     client = VirtualClient.connect(cluster.address(0), cluster.address(1), cluster.address(2));
   }
 
@@ -219,6 +224,12 @@ final class FaultyCounters implements AutoCloseable {
     start(place);
     cluster.node(place).ready().join();
     return world;
+  }
+
+  void moveMasterTo(int place) {
+    Wait.seconds(30).until(() -> report(place).master().isPresent());
+    ClusterControl control = cluster.node(place).control();
+    assertEquals(Status.OK, control.moveMaster(group, cluster.id(place)).join().status());
   }
 
   void write(String command, int times) {

@@ -35,7 +35,7 @@ final class PlannedSkipTest {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       HookedWorld voter = lab.hook(0);
       lab.write("x", 100);
-      lab.cluster.node(0).control().moveMaster(lab.group, lab.cluster.id(0)).join();
+      lab.moveMasterTo(0);
       lab.throwing.addAll(List.of(0, 1, 2));
       lab.cluster.node(0).group("g").propose(TestCluster.bytes("bad")).join();
       List.of(0, 1, 2).forEach(place -> lab.await(place, State.WAITING));
@@ -66,7 +66,7 @@ final class PlannedSkipTest {
   @Test
   void aReplicaThatWaitsAtAnEarlierCommandCountsForTheMajorityOfASkip() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
-      lab.cluster.node(1).control().moveMaster(lab.group, lab.cluster.id(1)).join();
+      lab.moveMasterTo(1);
       lab.throwing.add(0);
       lab.write("bad", 1);
       lab.await(0, State.WAITING);
@@ -116,7 +116,7 @@ final class PlannedSkipTest {
   void aRefusedSkipDoesNotHoldUpTheCheckpointsOfAnIdleGroup() throws IOException {
     try (FaultyCounters lab = new FaultyCounters(directory)) {
       lab.write("x", 3);
-      lab.cluster.node(0).control().moveMaster(lab.group, lab.cluster.id(0)).join();
+      lab.moveMasterTo(0);
       lab.throwing.add(1);
       lab.write("bad", 1);
       lab.await(1, State.WAITING);

@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.GroupReport.State;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
@@ -65,6 +67,22 @@ final class ReadyStopsTest {
 
   private static State stateOfCatalog(Node node) {
     return node.replica(Catalog.GROUP).orElseThrow().report().state();
+  }
+
+  @Test
+  void aMemberThatHasMissedTheCreationOfItsOnlyGroupIsReadyOnlyWithThatGroup() throws IOException {
+    ClusterControl control = cluster.node(1).control();
+    Wait.seconds(30).until(() -> control.moveMaster(Catalog.GROUP, cluster.id(1)).join().isOk());
+    cluster.worlds.get(0).drops = message -> message.getGroup() == Catalog.GROUP;
+    int group = cluster.catalog(1).createGroup("g", ManagedCluster.TYPE, 3).join();
+    cluster.stop(0);
+    VirtualBed.pass(Duration.ofSeconds(15)); // The faults of a new group are expected.
+    assertEquals(3, cluster.node(1).replica(group).orElseThrow().membership().members().size());
+
+    cluster.worlds.put(0, new HookedWorld());
+    cluster.start(0).ready().join();
+
+    assertTrue(cluster.node(0).groups().contains(group));
   }
 
   /** One of the exceptions in the manual. */
