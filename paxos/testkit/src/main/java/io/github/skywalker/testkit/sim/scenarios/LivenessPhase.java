@@ -472,10 +472,12 @@ final class LivenessPhase {
 
   /**
    * A write that hangs outlasts the end of the faults, and the node notices its end later still.
+   * Until then, a log that has waited for space cannot find the new space either.
    */
   private boolean metLastHang(Operation operation) {
-    Host host = operation.process.host();
-    return operation.detail.equals("the disk of node " + host.id() + " does not answer")
+    String disk = "the disk of node " + operation.process.host().id();
+    return (operation.detail.equals(disk + " does not answer")
+            || operation.detail.startsWith(disk + " is full"))
         && operation.nanosAfterHang < NOTICE_NANOS + swarm.retryNanos;
   }
 
