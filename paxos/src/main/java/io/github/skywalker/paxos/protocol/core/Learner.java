@@ -352,8 +352,14 @@ final class Learner {
   void covered(int sender, long now) {
     comparison.covered(sender, chosenAt.keySet());
     asking = null;
+    if (instances.top() > instances.chosenUpTo()) {
+      comparison.announced(announced.node(), now); // Its count may lead beyond the checkpoint.
+    }
     take();
     askIfLacking(now);
+    if (lack() == 0) {
+      comparison.askPeerAtSameInstance(chosenAt, now);
+    }
   }
 
   /**

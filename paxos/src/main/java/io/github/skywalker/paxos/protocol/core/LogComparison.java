@@ -63,6 +63,16 @@ final class LogComparison {
     compared(sender);
   }
 
+  /** Begins a comparison unless one is open. For a node that has no values to ask for. */
+  void askPeerAtSameInstance(PeerProgress peers, long now) {
+    if (instance == 0) {
+      Arrays.stream(uncompared)
+          .filter(peer -> peers.upToAt(peer) == instances.chosenUpTo())
+          .findFirst()
+          .ifPresent(peer -> ask(peer, now));
+    }
+  }
+
   private void compared(int peer) {
     int[] others = Arrays.stream(uncompared).filter(each -> each != peer).toArray();
     uncompared = others.length == 0 ? NOBODY : others;

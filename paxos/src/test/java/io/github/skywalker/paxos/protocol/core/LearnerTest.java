@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.protocol.Times;
@@ -375,15 +376,53 @@ class LearnerTest {
     learner.heard(2, 9, now);
     assertEquals(List.of(asks(2, 1)), said());
     assertEquals(0, instances.chosenUpTo());
-    BuiltInState elsewhere = new BuiltInState(members(5));
-    for (int i = 1; i <= 3; i++) {
-      elsewhere.execute(i, values(3).get(i - 1));
-    }
-    state.restore(elsewhere.image());
-    instances.cover(3);
-    learner.covered(2, now);
+    loadCheckpointOf(2, 3);
     assertEquals(4, instances.chosenUpTo());
     assertEquals(List.of("4: " + value("four")), executed);
     assertEquals(List.of(asks(2, 5)), said(), "what follows is asked for at once");
+  }
+
+  /** Rule V1. A later value of the leader would hide the difference. */
+  @Test
+  void aCheckpointIsComparedWithTheLeaderWhoseAnnouncementPassesIt() {
+    int leader = 2;
+    Ballot leading = new Ballot(0, 4, leader, 1);
+    instances.accept(4, leading, value("four"));
+    learner.announced(leader, leading, 4, now);
+    assertEquals(List.of(asks(leader, 1)), said());
+
+    loadCheckpointOf(5, 3);
+    assertEquals(4, instances.chosenUpTo());
+    assertEquals(List.of(asks(leader, 3)), said());
+
+    learned(leader, 3, List.of(value("another"), value("four")), 4);
+    assertTrue(disagreement.isOpen());
+  }
+
+  /** Rule V1. This node may lead next, and then asks for no value. */
+  @Test
+  void aCheckpointAfterWhichNothingIsMissingIsComparedWithAnotherPeer() {
+    learner.note(2, 2);
+    learner.note(3, 3);
+    learner.note(4, 3);
+
+    loadCheckpointOf(3, 3);
+    assertEquals(List.of(asks(4, 3)), said());
+
+    learner.counted(4, value("four"));
+    learned(4, 3, List.of(value("another")), 3);
+    assertTrue(disagreement.isOpen());
+  }
+
+  private void loadCheckpointOf(int sender, int instance) {
+    BuiltInState elsewhere = new BuiltInState(members(5));
+    List<Value> covered = values(instance);
+    for (int i = 1; i <= instance; i++) {
+      elsewhere.execute(i, covered.get(i - 1));
+    }
+    state.restore(elsewhere.image());
+    instances.cover(instance);
+    instances.noteExecuted(instance, covered.get(instance - 1).checksum());
+    learner.covered(sender, now);
   }
 }
