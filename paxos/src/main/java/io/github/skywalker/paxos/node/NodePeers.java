@@ -95,7 +95,7 @@ public final class NodePeers {
             options, storage.directory(), groups, loops.background(), resources.labels());
     this.outrunCopies = new OutrunCopies(clock, resources.labels());
     this.steadyClock = new SteadyClock(clock);
-    this.clocks = new WallClocks(steadyClock, storage::allowsTime);
+    this.clocks = new WallClocks(steadyClock, storage::allowsTime, options.maxClockDriftPpm());
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
     if (options.witness()) {

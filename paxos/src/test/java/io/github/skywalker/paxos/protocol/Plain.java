@@ -127,6 +127,6 @@ public final class Plain {
 
   /** Returns the clocks of a node whose groups have no time. */
   public static WallClocks wallClocks() {
-    return new WallClocks(() -> 0, () -> false);
+    return new WallClocks(() -> 0, () -> false, 0);
   }
 }

@@ -61,6 +61,7 @@ public final class WallClocks {
 
   private final OwnClock clock;
   private final BooleanSupplier isUsed;
+  private final int maxDriftPpm;
   private final Map<Integer, Reading> others = new ConcurrentHashMap<>();
 
   /** The {@link OwnClock#jumpMillis} of the other nodes. Their readings do not contain it. */
@@ -71,8 +72,10 @@ public final class WallClocks {
    *
    * @param clock the time of day on this node
    * @param isUsed returns whether all nodes can read values with a time
+   * @param maxDriftPpm by how much the rates of two clocks may differ, in millionths
    */
-  public WallClocks(OwnClock clock, BooleanSupplier isUsed) {
+  public WallClocks(OwnClock clock, BooleanSupplier isUsed, int maxDriftPpm) {
+    this.maxDriftPpm = maxDriftPpm;
     this.clock = clock;
     this.isUsed = isUsed;
   }
@@ -226,6 +229,23 @@ public final class WallClocks {
     long agreeing =
         Arrays.stream(all).filter(each -> Math.abs(each - middle) <= MAX_DIFFERENCE_MILLIS).count();
     long most = wasWrong ? MAX_DIFFERENCE_MILLIS / 2 : MAX_DIFFERENCE_MILLIS;
-    return Math.abs(middle) > most && agreeing > clocks / 2 ? -middle : 0;
+    boolean differs = Math.abs(middle) > most && agreeing > clocks / 2;
+    return differs && (wasWrong || differingAtAnyRate(own, now) > clocks / 2) ? -middle : 0;
+  }
+
+  /**
+   * Counts the clocks that differ from a time even if this node's monotonic clock has run as slow
+   * or as fast as it may. That clock measures the way and the age of each reading.
+   */
+  private int differingAtAnyRate(long ownMillis, long now) {
+    int count = 0;
+    for (Map.Entry<Integer, Reading> each : others.entrySet()) {
+      Reading reading = each.getValue();
+      long ahead = aheadWithJump(each.getKey(), reading, ownMillis, now);
+      long sinceQuestion = (now - reading.atNanos) / NANOS_PER_MILLI + reading.errorMillis;
+      long most = MAX_DIFFERENCE_MILLIS + sinceQuestion * maxDriftPpm / 1_000_000;
+      count += ahead != Long.MAX_VALUE && Math.abs(ahead) > most ? 1 : 0;
+    }
+    return count;
   }
 }

@@ -30,7 +30,8 @@ final class GroupTimeCoreTest {
   private long now = 5 * MILLI;
   private long ahead;
   private boolean isUsed = true;
-  private final WallClocks clocks = new WallClocks(() -> START + now / MILLI + ahead, () -> isUsed);
+  private final WallClocks clocks =
+      new WallClocks(() -> START + now / MILLI + ahead, () -> isUsed, 200_000);
   private final GroupTime time = new GroupTime(1, clocks, state);
   private long instance;
 
@@ -181,6 +182,28 @@ final class GroupTimeCoreTest {
     assertTrue(Math.abs(found - 5_000) <= 2, "" + found);
     pass(61_000);
     assertEquals(0, clocks.deviationMillis(now, false), "the readings are old");
+  }
+
+  @Test
+  void aSlowMonotonicClockDoesNotMakeOldReadingsProveADeviation() {
+    hear(2, 0);
+    hear(3, 0);
+    pass(27_000);
+    ahead = 3_000; // The true time has advanced by 30 s on all nodes.
+    assertEquals(0, clocks.deviationMillis(now, false));
+    ahead = 60_000;
+    assertEquals(59_999, clocks.deviationMillis(now, false), "no allowed rate explains this");
+  }
+
+  @Test
+  void aSlowMonotonicClockDoesNotMakeLateAnswersProveADeviation() {
+    long sent = now;
+    long theirs = clocks.millis();
+    pass(27_000);
+    ahead = 3_000; // The answers were on their way for 30 s.
+    clocks.heard(2, theirs, sent, now);
+    clocks.heard(3, theirs, sent, now);
+    assertEquals(0, clocks.deviationMillis(now, false));
   }
 
   @Test
