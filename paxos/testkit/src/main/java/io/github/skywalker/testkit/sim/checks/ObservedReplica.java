@@ -45,6 +45,7 @@ public final class ObservedReplica {
 
   private boolean damaged;
   private boolean removed;
+  private boolean isRemovedInCopy;
   private boolean dropped;
 
   /** The replicas of a managed group that the node has dropped. */
@@ -152,11 +153,17 @@ public final class ObservedReplica {
     forcesAtStep.clear();
   }
 
+  /** The data directory was copied, so that it can be put back later. */
+  public void copied() {
+    isRemovedInCopy = removed;
+  }
+
   /**
-   * The data directory was put back to an earlier copy. Promises and votes written since then are
-   * no longer expected.
+   * The data directory was put back to the last copy. The promises, the votes and a removal that
+   * were written since then are no longer expected.
    */
   public void putBack() {
+    removed = isRemovedInCopy;
     votes.clear();
     durable = Ballot.ZERO;
     lastPromise = Ballot.ZERO;

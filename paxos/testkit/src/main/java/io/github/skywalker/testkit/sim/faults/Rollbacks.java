@@ -71,7 +71,7 @@ final class Rollbacks {
     boolean isKnown = !isManaged && fabric.knowsAll(node, hosts);
     if (random.nextInt(4) == 0) {
       trace.line(node.id(), "its data directory is copied while it runs");
-      copy = node.copyFiles();
+      copyDirectory();
       return;
     }
     node.kill();
@@ -82,12 +82,17 @@ final class Rollbacks {
       crashes.startLater(random, node);
     } else if (copy == null || random.nextInt(4) == 0) {
       trace.line(node.id(), "its data directory is copied");
-      copy = node.copyFiles();
+      copyDirectory();
       crashes.startLater(random, node);
     } else {
       waiting = true;
       scheduler.after(2 * swarm.leaseNanos, () -> putBack(random));
     }
+  }
+
+  private void copyDirectory() {
+    copy = node.copyFiles();
+    oracle.groups().forEach(group -> group.observed(node).copied());
   }
 
   private void putBack(SplittableRandom random) {
