@@ -327,10 +327,30 @@ final class HeartbeatLoop {
               .advanced(group.id(), group.view().chosenUpTo(), group.storedUpTo(), mayAdvance)) {
         heartbeats.groups().changed(stateOf(group));
         raiser.changed(group);
+        passEndedPeers(group);
       }
       fresh.add(group);
       if (grants.knowsWitnesses()) {
         hints.progressed(group);
+      }
+    }
+  }
+
+  /**
+   * Tells a replica with an open difference which peers have halted the group. They may have
+   * reported that before the difference was found, and they answer no question. Rule V3.
+   */
+  private void passEndedPeers(Group group) {
+    if (group.view().disagreement() == null) {
+      return;
+    }
+    for (int node : peerGroups.nodes()) {
+      HostedReplica hosted = peerGroups.find(node, group.id());
+      if (hosted != null
+          && hosted.participation() == Participation.ENDED
+          && peerGroups.isCurrent(node)
+          && !group.heartbeats().isStranger(node)) {
+        pass(group, node, peerGroups.bootOf(node), hosted);
       }
     }
   }
