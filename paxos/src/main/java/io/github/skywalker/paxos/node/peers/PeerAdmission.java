@@ -456,7 +456,7 @@ public final class PeerAdmission implements Admission {
   public void reported(int node, Heartbeat heartbeat) {
     Running process = running.get(node);
     // With an earlier start, the batch would prove that the present process has lost data.
-    if (heartbeat.getSyncedBatch() > 0 && (process == null || process.isStored)) {
+    if (heartbeat.getSyncedBatch() > 0 && process != null && process.isStored) {
       reported.put(node, heartbeat.getSyncedBatch());
     }
     for (int other : heartbeat.getExcludedList()) {

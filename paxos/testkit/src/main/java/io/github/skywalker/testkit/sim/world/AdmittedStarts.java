@@ -28,10 +28,13 @@ final class AdmittedStarts {
     this.judge = judge;
   }
 
-  /** Notes up to which batch a node has reported its log as synced. */
+  /**
+   * Notes up to which batch a node has reported its log as synced. A late message does not count
+   * before the receiver has admitted that node, because it names no start.
+   */
   void reported(SimNetwork to, int node, long batch) {
     if (batch > 0) {
-      reported.put(new Report(to, node), batch);
+      reported.replace(new Report(to, node), batch);
     }
   }
 
@@ -52,6 +55,7 @@ final class AdmittedStarts {
    * @param reported the result of {@link #reportedTo} when the process asked to be admitted
    */
   void admitted(SimNetwork by, int node, StartRecord start, long reported) {
+    this.reported.putIfAbsent(new Report(by, node), 0L);
     // Data directories of format 1 do not store the ids of starts.
     Pair pair = new Pair(by.id() + by.dataId(), node);
     if (start.getFormat() <= 1) {
@@ -61,7 +65,7 @@ final class AdmittedStarts {
     Long unstored = admittedInFormat1.remove(pair);
     if (unstored != null && unstored != start.getId()) {
       // The node could not compare this process with that one, so its reports bind no later one.
-      this.reported.remove(new Report(by, node));
+      this.reported.put(new Report(by, node), 0L);
     }
     StartRecord before = admitted.put(pair, start);
     if (before == null || before.getId() == start.getId()) {
