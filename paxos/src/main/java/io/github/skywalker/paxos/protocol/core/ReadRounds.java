@@ -53,7 +53,7 @@ final class ReadRounds {
   /** A majority has confirmed all rounds up to this one. */
   private long complete;
 
-  /** The read index without the open instances that have learners. */
+  /** The last chosen instance. */
   private long settledUpTo;
 
   /** For each member, the last round that it has confirmed. That confirms all earlier rounds. */
@@ -117,9 +117,8 @@ final class ReadRounds {
   }
 
   /**
-   * Sets the read index without the open instances that have learners. A read with a higher index
-   * waits until these are chosen: the ballot may end before, and an idle group would then never
-   * reach the index.
+   * Sets the last chosen instance. A read with a higher index waits until that is chosen too: the
+   * ballot may end before, and an idle group would then never reach the index.
    */
   void settle(long index, long now) {
     if (index > settledUpTo) {

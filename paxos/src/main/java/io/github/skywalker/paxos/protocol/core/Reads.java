@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ final class Reads {
   private final Pace pace;
   private final DirectLearners learners;
   private final DirectReads direct;
+  private final LongSupplier chosenUpTo;
 
   /** The read barriers that are not answered, with the oldest first. */
   private final Map<WaitingReads, Event.Read> barriers = new LinkedHashMap<>();
@@ -83,6 +85,7 @@ final class Reads {
       Distance distance,
       DirectLearners learners,
       DirectReads direct,
+      LongSupplier chosenUpTo,
       StepOutput out) {
     this.self = self;
     this.members = voters;
@@ -91,6 +94,7 @@ final class Reads {
     this.pace = new Pace(distance, MAX_OPEN);
     this.learners = learners;
     this.direct = direct;
+    this.chosenUpTo = chosenUpTo;
     this.retry =
         new RetryTimer(
             retryNanos,
@@ -163,7 +167,7 @@ final class Reads {
     if (!rounds.isActive()) {
       return;
     }
-    rounds.settle(index, now);
+    rounds.settle(chosenUpTo.getAsLong(), now);
     if (!asked.majority() && lease.coversReads(now) && servesByLease(index, now)) {
       out.send(from, new Message.ReadAt(asked.id(), index));
     } else if (rounds.size() < MAX_PENDING) {
@@ -177,7 +181,7 @@ final class Reads {
   /** Notes a read that the lease covers. Returns whether it need not wait for an open instance. */
   private boolean servesByLease(long index, long now) {
     learners.readByLease(now);
-    return withShared(index) == index;
+    return withShared(index) <= chosenUpTo.getAsLong();
   }
 
   /** Adds the open instances that a learner may have acknowledged to a read index. Rule R1. */
@@ -213,7 +217,7 @@ final class Reads {
    */
   void pump(Lease lease, long index, int leader, boolean mayLead, long now) {
     if (rounds.isActive()) {
-      rounds.settle(index, now);
+      rounds.settle(chosenUpTo.getAsLong(), now);
     }
     if (barriers.isEmpty()) {
       return;

@@ -94,6 +94,7 @@ final class Requests {
               distance,
               learners,
               direct,
+              state.instances()::chosenUpTo,
               out);
       for (int node : strangers) {
         reads.connected(node);

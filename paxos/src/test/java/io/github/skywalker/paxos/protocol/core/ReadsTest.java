@@ -32,8 +32,18 @@ class ReadsTest {
   private final StepOutput out = new StepOutput(1, Labels.NONE);
   private final Distance distance = new Distance(1, out);
   private final DirectReads direct = new DirectReads(1, () -> Ballot.ZERO, () -> 0, distance, out);
+  private long chosenUpTo = INDEX;
   private final Reads reads =
-      new Reads(1, BOOT, RETRY, voters(5), distance, new DirectLearners(distance), direct, out);
+      new Reads(
+          1,
+          BOOT,
+          RETRY,
+          voters(5),
+          distance,
+          new DirectLearners(distance),
+          direct,
+          () -> chosenUpTo,
+          out);
   private final Lease dead = new Lease(1, false, new Grants(1, 1, Long.MIN_VALUE), voters(5));
   private long now = 1_000;
 
@@ -115,6 +125,25 @@ class ReadsTest {
     pump(live(), 1);
     assertEquals(List.of("a at 17"), happened());
     assertFalse(reads.isWaiting());
+  }
+
+  /** If the ballot ends first, the group may never reach the instances that Phase 1 reported. */
+  @Test
+  void aReadWaitsInTheBallotUntilItsIndexIsChosen() {
+    chosenUpTo = INDEX - 1;
+    reads.begin(BALLOT, voters(5));
+    read("a", false);
+    pump(live(), 1);
+    reads.asked(2, new Message.Read(7, false), live(), INDEX, now);
+    for (long ticket = 1; ticket <= 2; ticket++) {
+      confirm(2, ticket);
+      confirm(3, ticket);
+    }
+    assertEquals(List.of(), happened().stream().filter(line -> !line.contains("Confirm")).toList());
+
+    chosenUpTo = INDEX;
+    pump(live(), 1);
+    assertEquals(List.of("to 2: " + new Message.ReadAt(7, INDEX), "a at 17"), happened());
   }
 
   @Test
