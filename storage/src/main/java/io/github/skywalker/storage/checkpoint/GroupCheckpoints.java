@@ -69,6 +69,9 @@ public final class GroupCheckpoints {
   /** The checkpoint that an unfinished replacement has renamed; 0 if there is none. */
   private volatile long displaced;
 
+  /** The {@link #ofMachines} before a checkpoint was received; 0 if it is the newest one. */
+  private volatile long beforeReceived;
+
   /** Held while a checkpoint is replaced. */
   private final Object replacementLock = new Object();
 
@@ -254,6 +257,27 @@ public final class GroupCheckpoints {
   public long newest() {
     List<Long> present = instances;
     return present.isEmpty() ? 0 : present.get(0);
+  }
+
+  /**
+   * Returns the checkpoint that shares its files with the machines. That is the newest one, unless
+   * it was received and not loaded, because the replica had caught up from a log. Rule C10.
+   */
+  long ofMachines() {
+    long before = beforeReceived;
+    return before > 0 && instances.contains(before) ? before : newest();
+  }
+
+  /** Called before a received checkpoint gets its name. A repair always loads that one. */
+  void receiving() {
+    beforeReceived = markers.isDamaged() ? 0 : ofMachines();
+  }
+
+  /** Notes that the machines load a checkpoint. */
+  public void loading(long instance) {
+    if (instance > beforeReceived) {
+      beforeReceived = 0;
+    }
   }
 
   private synchronized void add(long instance) {
@@ -547,6 +571,7 @@ public final class GroupCheckpoints {
     }
     DurableFiles.write(disk, taking.resolve(MANIFEST), bytes);
     seal(taking, manifest, written.copiedBytes(), mayReplace);
+    beforeReceived = beforeReceived > 0 && instance < newest() ? instance : 0;
     return manifest;
   }
 
@@ -584,6 +609,7 @@ public final class GroupCheckpoints {
     }
     disk.rename(takingDirectory(instance), sealedDirectory(instance));
     add(instance);
+    beforeReceived = 0;
     measure(manifest, manifest.totalBytes());
   }
 

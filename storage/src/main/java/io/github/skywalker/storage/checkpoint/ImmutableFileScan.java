@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the immutable files of a group's newest checkpoint with their checksums, in small steps.
- * The scan holds no file open between its steps. It follows a file into newer checkpoints, and
- * skips one that they no longer contain.
+ * Compares the immutable files of the checkpoint that a group's machines have last written or
+ * loaded with their checksums, in small steps. The scan holds no file open between its steps. It
+ * follows a file into newer checkpoints, and skips one that they no longer contain.
  *
  * <p>Thread: one at a time.
  */
@@ -66,32 +66,32 @@ public final class ImmutableFileScan {
    * @throws IOException if there is no checkpoint, or its list of files cannot be read
    */
   public void step(ByteBuffer buffer) throws IOException {
-    long newest = checkpoints.newest();
+    long current = checkpoints.ofMachines();
     int replaced = checkpoints.replacements();
     try {
-      follow(newest, replaced);
+      follow(current, replaced);
       if (!left.isEmpty()) {
         read(left.element(), buffer);
       }
     } catch (IOException failed) {
-      if (isNewest(newest, replaced)) {
+      if (isCurrent(current, replaced)) {
         throw failed;
       }
       restartFile(); // The checkpoint may have been deleted. The next step reads the newer one.
     }
   }
 
-  private boolean isNewest(long checkpoint, int replaced) {
-    return checkpoints.newest() == checkpoint && checkpoints.replacements() == replaced;
+  private boolean isCurrent(long checkpoint, int replaced) {
+    return checkpoints.ofMachines() == checkpoint && checkpoints.replacements() == replaced;
   }
 
-  private void follow(long newest, int replaced) throws IOException {
-    if (newest != instance || replaced != replacements || instance == 0) {
-      present = checkpoints.immutableFiles(checkpoints.manifest(newest));
+  private void follow(long current, int replaced) throws IOException {
+    if (current != instance || replaced != replacements || instance == 0) {
+      present = checkpoints.immutableFiles(checkpoints.manifest(current));
       if (instance == 0) {
         left.addAll(present.values());
       }
-      instance = newest;
+      instance = current;
       replacements = replaced;
     }
     while (!left.isEmpty() && !left.element().equals(present.get(left.element().item().name()))) {
@@ -112,7 +112,7 @@ public final class ImmutableFileScan {
         nextFile();
       }
     } catch (DamagedException damaged) {
-      if (!isNewest(instance, replacements)) {
+      if (!isCurrent(instance, replacements)) {
         throw damaged;
       }
       damage =

@@ -47,7 +47,7 @@ final class NewFiles {
     this.checkpoints = checkpoints;
     this.disk = checkpoints.disk();
     this.declared = declared;
-    this.previous = checkpoints.newest();
+    this.previous = checkpoints.ofMachines();
   }
 
   /** Syncs a directory, and adds the list of its immutable files. Returns all files. */

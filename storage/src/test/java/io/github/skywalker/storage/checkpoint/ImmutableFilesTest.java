@@ -242,6 +242,32 @@ final class ImmutableFilesTest {
   }
 
   @Test
+  void aReceivedCheckpointThatIsNotLoadedHidesNoDamage() throws Exception {
+    receiver.create("own", "good");
+    CheckpointManifest first = receiver.take(1, "own");
+    sender.create("a", "other");
+    transfer(sender.take(2, "a"));
+    receiver.damage("own", "evil");
+
+    assertNotNull(finish(new ImmutableFileScan(receiver.checkpoints)));
+    assertEquals(item(first, "own"), item(receiver.take(3, "own"), "own"));
+  }
+
+  @Test
+  void aScanReadsAReceivedCheckpointOnceItIsLoaded() throws Exception {
+    receiver.create("own", "good");
+    receiver.take(1, "own");
+    sender.create("a", "other");
+    transfer(sender.take(2, "a"));
+    receiver.checkpoints.loading(2);
+    receiver.damage("own", "evil");
+    assertNull(finish(new ImmutableFileScan(receiver.checkpoints)));
+
+    Files.writeString(receiver.file(2, "a"), "wrong");
+    assertNotNull(finish(new ImmutableFileScan(receiver.checkpoints)));
+  }
+
+  @Test
   void aCheckpointOfTheSameInstanceFreesDeletedFilesDuringAScan() throws Exception {
     sender.create("a", "stays");
     sender.create("b", "deleted");

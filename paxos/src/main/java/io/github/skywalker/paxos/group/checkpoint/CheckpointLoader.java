@@ -58,6 +58,7 @@ public final class CheckpointLoader {
    */
   public void load(long instance, long time, boolean trusted) {
     scheduler.loading(instance);
+    kept.loading(instance);
     inUse.hold(instance);
     Runnable ended = instance > newestAtStart ? progress.beginLoad(kept.group()) : () -> {};
     applier
