@@ -32,7 +32,7 @@ record BrokenBuild(String name, String file, String text, String replacement) {
       new BrokenBuild(
           "reply before sync",
           CORE + "StepOutput.java",
-          "if (ready.writes.isEmpty() && durable >= serial) {",
+          "if (!hasWrites() && durable >= serial) {",
           "if (true) {");
 
   static final BrokenBuild READS_WITHOUT_MAJORITY =
