@@ -55,13 +55,13 @@ class ExchangeTest {
       TestNode.join(a, b);
       Random random = new Random(1);
       List<byte[]> values = new ArrayList<>();
-      for (int size : new int[] {0, 1, 70_000, 1 << 20, 3, 16 << 20, 31 << 20, 5}) {
+      for (int size : new int[] {0, 1, 70_000, 1 << 20, 3, 15 << 20, 31 << 20, 5}) {
         byte[] value = new byte[size];
         random.nextBytes(value);
         values.add(value);
       }
       for (byte[] value : values) {
-        // All of them fit into the queue of 64 MiB.
+        // All of them fit into the 48 MiB of the queue that ordinary messages may use.
         a.send(b, Messages.value(value));
       }
       b.awaitReceived(values.size());
