@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * @param problems the reasons; empty if the node can serve all its groups
  * @param warnings problems that do not keep the node from being ready, each with its cause.
  *     Examples are a full disk, a damaged log, replicas whose states differ, failing checkpoints, a
- *     group that a member has not opened, a cut link, a clock that has jumped, and a certificate
- *     that expires soon. Later versions may add others.
+ *     group that a member has not opened, a cut link, a wrong clock, and a certificate that expires
+ *     soon. Later versions may add others.
  * @param brokenGroups the groups of this node that are broken everywhere: their replica has halted,
  *     hangs, waits at a failed command or cannot be opened on this node and on a majority of the
  *     members, and works on no running member

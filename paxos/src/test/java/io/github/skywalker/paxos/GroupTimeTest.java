@@ -200,6 +200,20 @@ final class GroupTimeTest {
     assertTrue(ended >= begun.toEpochMilli() + 3_000, end);
   }
 
+  @Test
+  void aWrongClockIsAWarningUntilItIsSet() throws Exception {
+    startAll();
+    cluster.world(1).wallAheadMillis = -30_000;
+    await(() -> warningsOf(1).contains("behind the clocks of the other nodes"));
+    assertEquals("[]", warningsOf(2));
+    cluster.world(1).wallAheadMillis = 0;
+    await(() -> warningsOf(1).equals("[]"));
+  }
+
+  private String warningsOf(int node) {
+    return cluster.node(node).health().warnings().toString();
+  }
+
   /** The clock of one node is a day ahead, and the node becomes master. */
   @Test
   void oneWrongClockEndsNoLease() throws Exception {

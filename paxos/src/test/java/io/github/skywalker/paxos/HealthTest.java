@@ -48,6 +48,26 @@ final class HealthTest {
   }
 
   @Test
+  void aNodeGivesItsPeersTimeToAnswerBeforeItSaysThatTheyAreDown() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+      cluster.node(1).ready().get(30, TimeUnit.SECONDS);
+      cluster.stop(1);
+      Node returned = cluster.start(1);
+      TestCluster.await(
+          () -> {
+            Health health = returned.health();
+            assertEquals(List.of(), health.warnings());
+            return health.isReady();
+          });
+
+      IntStream.rangeClosed(1, 3).forEach(cluster::stop);
+      Node alone = cluster.start(1);
+      TestCluster.await(
+          () -> alone.health().warnings().toString().contains("Start the members that are down"));
+    }
+  }
+
+  @Test
   void theMissingMembersAreNamedWithTheReason() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
       cluster.node(1).ready().get(30, TimeUnit.SECONDS);

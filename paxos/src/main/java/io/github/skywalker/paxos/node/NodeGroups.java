@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.node;
 
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -36,6 +37,7 @@ import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RequestBounds;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +103,8 @@ public final class NodeGroups {
             probe,
             new AtomicReference<>(CatalogFacts.NONE));
     this.space = new VolumeKeeper(services, open, this::announceFullDisk);
-    this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog, space);
+    this.monitors =
+        new NodeMonitors(services, peers, readOnly, witnessLog, space, this::clockWarnings);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas, this::report);
     this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
     this.balancer =
@@ -140,6 +143,10 @@ public final class NodeGroups {
             resources, peers, open, heartbeatLoop, witnessLog, services.peers().events());
     resources.changes().setUnchecked(this::hasUncheckedProgress);
     start();
+  }
+
+  private List<Health.Problem> clockWarnings() {
+    return clockWatch.warnings();
   }
 
   private boolean hasUncheckedProgress(int id) {

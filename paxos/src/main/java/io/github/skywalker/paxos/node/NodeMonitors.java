@@ -75,6 +75,7 @@ public final class NodeMonitors {
   private final AtomicBoolean isExamining = new AtomicBoolean();
   private final CertificateCheck certificate;
   private final TimeCheck time;
+  private final Supplier<List<Health.Problem>> clockWarnings;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
   private final StartProgress start;
@@ -112,8 +113,10 @@ public final class NodeMonitors {
       NodePeers peers,
       Map<Integer, ReadOnlyGroup> groups,
       WitnessLog witnessLog,
-      VolumeKeeper volume) {
+      VolumeKeeper volume,
+      Supplier<List<Health.Problem>> clockWarnings) {
     this.volume = volume;
+    this.clockWarnings = clockWarnings;
 
     NodeResources resources = services.resources();
     int self = resources.nodeId();
@@ -186,6 +189,7 @@ public final class NodeMonitors {
     return Stream.of(
             replicas.warnings(),
             time.warnings(),
+            clockWarnings.get(),
             certificate.warnings(),
             groupWarnings(),
             SizeCheck.warnings(groups.size()),
@@ -259,6 +263,7 @@ public final class NodeMonitors {
   /** Called after each heartbeat. Thread: heartbeat loop. */
   void check() {
     noteContacts(clock.nanos());
+    health.heartbeatSent();
     links.check(isCatchingUp());
     time.check();
     certificate.check();

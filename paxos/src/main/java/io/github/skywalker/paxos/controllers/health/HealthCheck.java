@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -116,11 +117,13 @@ public final class HealthCheck {
           + " the cluster has finalized format 4. If the other nodes refuse it, its log has the"
           + " reason";
 
-  /** The time that the peers get to report that a command has failed for them too. */
+  /** The time that the peers get to answer a new node, or to report a failed command too. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Whether a check has found this node fit since its start. */
   private volatile boolean hasBeenFit;
+
+  private volatile OptionalLong firstHeartbeatAt = OptionalLong.empty();
 
   private final int self;
   private final boolean isManaged;
@@ -406,7 +409,22 @@ public final class HealthCheck {
 
   private boolean servesNothing(ReadOnlyGroup group, Remedy remedy) {
     boolean isDown = remedy != Remedy.NONE && remedy != Remedy.NAME_STATE;
-    return isDown && isRequired(group) && !group.view().awaitsState();
+    return isDown && isRequired(group) && !group.view().awaitsState() && !awaitsPeers(group);
+  }
+
+  /** Whether the majority may be missing only because this node has just started. */
+  private boolean awaitsPeers(ReadOnlyGroup group) {
+    long now = reader.clock().nanos();
+    return !hasBeenFit
+        && now - firstHeartbeatAt.orElse(now) < REPORT_NANOS
+        && !factsOf(group).hasMajority();
+  }
+
+  /** Called after each heartbeat. Thread: heartbeat loop. */
+  public void heartbeatSent() {
+    if (firstHeartbeatAt.isEmpty()) {
+      firstHeartbeatAt = OptionalLong.of(reader.clock().nanos());
+    }
   }
 
   /** Called once by a managed node, before users can ask for its health. */

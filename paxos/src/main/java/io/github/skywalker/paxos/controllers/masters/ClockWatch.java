@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.controllers.masters;
 
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ public final class ClockWatch {
   private int changed;
 
   private boolean isWrong;
+  private volatile List<Health.Problem> warnings = List.of();
 
   public ClockWatch(
       Member self, WallClocks clocks, Clock clock, MasterBalancer balancer, NodeObserver observer) {
@@ -54,16 +57,23 @@ public final class ClockWatch {
     changed = 0;
     isWrong = ahead != 0;
     if (isWrong) {
-      log.error(
-          "The clock of node {} is {} ms {} the clocks of the other nodes. Set the clock. Until it"
-              + " is right, this node hands over the groups that it leads.",
-          self,
-          Math.abs(ahead),
-          ahead > 0 ? "ahead of" : "behind");
+      String text =
+          String.format(
+              "is %s ms %s the clocks of the other nodes. Set the clock. Until it is right, this"
+                  + " node hands over the groups that it leads",
+              Math.abs(ahead), ahead > 0 ? "ahead of" : "behind");
+      log.error("The clock of node {} {}.", self, text);
+      warnings = List.of(Health.Problem.ofNode("the clock " + text));
     } else {
-      log.warn("The clock of node {} agrees with the other nodes again.", self);
+      log.warn("The clock of node {} no longer differs from the clocks that it knows.", self);
+      warnings = List.of();
     }
     balancer.setFit(!isWrong);
     observer.clockDiffers(Duration.ofMillis(ahead));
+  }
+
+  /** See {@link Health#warnings}. Thread: any. */
+  public List<Health.Problem> warnings() {
+    return warnings;
   }
 }

@@ -213,7 +213,7 @@ public final class WallClocks {
    * such majority among the clocks that are known.
    *
    * @param wasWrong whether the clock has differed before. It then agrees again only at half the
-   *     difference.
+   *     difference. Without such a majority, it is compared with the nearest other clock.
    */
   public long deviationMillis(long now, boolean wasWrong) {
     long own = millis() + clock.jumpMillis();
@@ -229,6 +229,11 @@ public final class WallClocks {
     long agreeing =
         Arrays.stream(all).filter(each -> Math.abs(each - middle) <= MAX_DIFFERENCE_MILLIS).count();
     long most = wasWrong ? MAX_DIFFERENCE_MILLIS / 2 : MAX_DIFFERENCE_MILLIS;
+    if (wasWrong && agreeing <= clocks / 2) {
+      long nearest =
+          Arrays.stream(ahead).reduce((a, b) -> Math.abs(a) <= Math.abs(b) ? a : b).orElse(0);
+      return Math.abs(nearest) > most ? -nearest : 0;
+    }
     boolean differs = Math.abs(middle) > most && agreeing > clocks / 2;
     return differs && (wasWrong || differingAtAnyRate(own, now) > clocks / 2) ? -middle : 0;
   }

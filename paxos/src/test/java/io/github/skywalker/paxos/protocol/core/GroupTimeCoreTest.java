@@ -185,6 +185,15 @@ final class GroupTimeCoreTest {
   }
 
   @Test
+  void aWrongClockStaysWrongWithoutAMajorityUntilAnotherClockAgreesWithIt() {
+    hear(2, 0);
+    ahead = 5_000;
+    assertEquals(4_999, clocks.deviationMillis(now, true));
+    ahead = 0;
+    assertEquals(0, clocks.deviationMillis(now, true));
+  }
+
+  @Test
   void aSlowMonotonicClockDoesNotMakeOldReadingsProveADeviation() {
     hear(2, 0);
     hear(3, 0);
