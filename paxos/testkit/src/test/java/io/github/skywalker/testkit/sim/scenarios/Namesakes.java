@@ -21,6 +21,13 @@ final class Namesakes {
     this.script = script;
   }
 
+  /** A node of this scenario can also warn that its clock is wrong. */
+  private static long namesakeWarnings(Host host) {
+    return Script.node(host).health().warnings().stream()
+        .filter(warning -> warning.reason().contains("has another group with this id"))
+        .count();
+  }
+
   void play() {
     script.hosts.forEach(Host::start);
     Map<Host, Integer> written = new HashMap<>();
@@ -35,9 +42,7 @@ final class Namesakes {
         "a warning of each other node",
         () ->
             script.hosts.stream()
-                .allMatch(
-                    host ->
-                        Script.node(host).health().warnings().size() == script.hosts.size() - 1));
+                .allMatch(host -> namesakeWarnings(host) == script.hosts.size() - 1));
     script.pass(script.swarm.longestNanos());
     for (Host host : script.hosts) {
       List<ListMachine.Item> items = script.stored(host).items;
