@@ -30,14 +30,15 @@ final class Proposal implements Runnable {
   static final ProposeResult AHEAD =
       ProposeResult.of(
           Status.CANCELLED,
-          "the time of the request id lies in the future: set the clock of the client");
+          "the time of the request id lies in the future: set the clock of the client. If it is"
+              + " right, the time of the group is behind: check the clocks of the nodes");
 
   /** A node of version 0.7.0 gives the same reply in both cases. */
   static final ProposeResult SKIPPED_OR_AHEAD =
       ProposeResult.of(
           Status.CANCELLED,
           "the time of the request id lies in the future, or an operator has skipped the command."
-              + " In the first case, set the clock of the client");
+              + " In the first case, check the clock of the client, and the clocks of the nodes");
 
   /** The key for which the proposal has its place in the {@link #intake}. */
   final GroupKey admittedFor;

@@ -172,7 +172,8 @@ final class MachineResults implements ApplyListener {
       case AHEAD ->
           ProposeResult.of(
               Status.CANCELLED,
-              "the time of the request id lies in the future: set the clock of the client");
+              "the time of the request id lies in the future: set the clock of the client. If it is"
+                  + " right, the time of the group is behind: check the clocks of the nodes");
       case TOO_MANY_CALLERS -> CallerRefusals.TOO_MANY;
       case TOO_OLD ->
           ProposeResult.of(

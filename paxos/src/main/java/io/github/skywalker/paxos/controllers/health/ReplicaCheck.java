@@ -171,8 +171,8 @@ public final class ReplicaCheck {
     boolean isMissing = peer.isAbsent() || peer.presence() == Presence.CANNOT_OPEN;
     return isMissing && group.membership().contains(peer.node())
         ? name(peer.node())
-            + " is a member, but the group is not open on it. Open it there, or remove the node"
-            + " from the membership"
+            + " is a member, but the group is not open on it. If that lasts after its start, open"
+            + " it there, or remove the node from the membership"
         : null;
   }
 

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the time of day on this node is wrong. While it is wrong, the node hands over the
- * groups that it leads (Rule T2).
+ * Detects that the time of day on this node is wrong, or that no majority confirms it. While it is
+ * wrong, the node hands over the groups that it leads (Rule T2).
  *
  * <p>Thread: heartbeat loop.
  */
@@ -26,16 +26,28 @@ public final class ClockWatch {
    */
   private static final int CHECKS = 3;
 
+  private enum Verdict {
+    RIGHT,
+
+    /** The known clocks differ, and no majority shows which of them is right. */
+    UNCONFIRMED,
+    WRONG
+  }
+
   private final Member self;
   private final WallClocks clocks;
   private final Clock clock;
   private final MasterBalancer balancer;
   private final NodeObserver observer;
 
-  /** How many checks in a row have had another result than {@link #isWrong}. */
+  /** How many checks in a row have had another result than {@link #verdict}. */
   private int changed;
 
-  private boolean isWrong;
+  private Verdict verdict = Verdict.RIGHT;
+
+  /** The difference that the warning names. */
+  private long reportedMillis;
+
   private volatile List<Health.Problem> warnings = List.of();
 
   public ClockWatch(
@@ -49,27 +61,52 @@ public final class ClockWatch {
 
   /** Compares the clocks. Called after each heartbeat. */
   public void check() {
-    long ahead = clocks.isUsed() ? clocks.deviationMillis(clock.nanos(), isWrong) : 0;
-    changed = (ahead != 0) == isWrong ? 0 : changed + 1;
-    if (changed < CHECKS) {
-      return;
+    long now = clock.nanos();
+    long ahead = clocks.isUsed() ? clocks.deviationMillis(now, verdict == Verdict.WRONG) : 0;
+    boolean isUnconfirmed = clocks.isUsed() && clocks.lacksMajority(now);
+    Verdict found =
+        ahead != 0 ? Verdict.WRONG : isUnconfirmed ? Verdict.UNCONFIRMED : Verdict.RIGHT;
+    changed = found == verdict ? 0 : changed + 1;
+    if (changed >= CHECKS) {
+      changed = 0;
+      changeTo(found, ahead);
+    } else if (changed == 0
+        && found == Verdict.WRONG
+        && Math.abs(ahead - reportedMillis) > WallClocks.MAX_DIFFERENCE_MILLIS) {
+      warn(found, ahead);
     }
-    changed = 0;
-    isWrong = ahead != 0;
-    if (isWrong) {
-      String text =
-          String.format(
-              "is %s ms %s the clocks of the other nodes. Set the clock. Until it is right, this"
-                  + " node hands over the groups that it leads",
-              Math.abs(ahead), ahead > 0 ? "ahead of" : "behind");
-      log.error("The clock of node {} {}.", self, text);
-      warnings = List.of(Health.Problem.ofNode("the clock " + text));
-    } else {
+  }
+
+  private void changeTo(Verdict found, long ahead) {
+    if (found == Verdict.RIGHT) {
       log.warn("The clock of node {} no longer differs from the clocks that it knows.", self);
       warnings = List.of();
+    } else {
+      log.error("The clock of node {} {}.", self, describe(found, ahead));
+      warn(found, ahead);
     }
-    balancer.setFit(!isWrong);
-    observer.clockDiffers(Duration.ofMillis(ahead));
+    if (found == Verdict.WRONG || verdict == Verdict.WRONG) {
+      balancer.setFit(found != Verdict.WRONG);
+      observer.clockDiffers(Duration.ofMillis(ahead));
+    }
+    verdict = found;
+  }
+
+  private void warn(Verdict found, long ahead) {
+    reportedMillis = ahead;
+    warnings = List.of(Health.Problem.ofNode("the clock " + describe(found, ahead)));
+  }
+
+  private static String describe(Verdict found, long ahead) {
+    if (found == Verdict.UNCONFIRMED) {
+      return "differs from those of other nodes, and no majority of the clocks agrees. The time of"
+          + " groups can fall behind, and they then refuse new request ids. Set the wrong clocks,"
+          + " or start the nodes that are down";
+    }
+    return String.format(
+        "is %s ms %s the clocks of the other nodes. Set the clock. Until it is right, this node"
+            + " hands over the groups that it leads",
+        Math.abs(ahead), ahead > 0 ? "ahead of" : "behind");
   }
 
   /** See {@link Health#warnings}. Thread: any. */

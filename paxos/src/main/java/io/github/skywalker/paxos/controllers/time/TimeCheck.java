@@ -151,8 +151,8 @@ public final class TimeCheck {
       ids = groupsAhead.nextRound();
       most = ids.stream().mapToLong(this::leadOf).max().orElse(0);
     }
-    if (ids.isEmpty() || clocks.deviationMillis(clock.nanos(), false) != 0) {
-      return Optional.empty(); // If only this node's clock is wrong, ClockWatch reports it.
+    if (ids.isEmpty() || clocks.lacksMajority(clock.nanos())) {
+      return Optional.empty(); // If this node's clock may be wrong, ClockWatch reports it.
     }
     return Optional.of(
         new Health.Problem(

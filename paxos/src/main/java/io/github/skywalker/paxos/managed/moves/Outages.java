@@ -37,6 +37,9 @@ public final class Outages {
   /** The time after which a node that was only behind a silent connection has returned. */
   private static final long RETURN_NANOS = 2 * Silence.CLOSE_TICKS * Silence.TICK_NANOS;
 
+  /** The time that the peers get to answer a node that has just started. */
+  private static final long ANSWER_NANOS = Duration.ofSeconds(3).toNanos();
+
   /** The present outage of a node. */
   private static final class Outage {
     final long since;
@@ -108,7 +111,11 @@ public final class Outages {
         Set.copyOf(Maps.filterValues(present, each -> now - each.since >= RETURN_NANOS).keySet());
     areMany = down > 1 && 100 * down > options.maxDownPercent() * active;
     String lostCatalog = describeLostCatalog();
-    held = lostCatalog != null || !areMany ? lostCatalog : describeMany(down, active);
+    String why = lostCatalog != null || !areMany ? lostCatalog : describeMany(down, active);
+    boolean awaitsAnswers =
+        present.values().stream()
+            .allMatch(each -> each.mayBeOlder && now - each.since < ANSWER_NANOS);
+    held = awaitsAnswers ? null : why;
     List<Placement.Site> sites = new ArrayList<>();
     for (CatalogNode node : nodes) {
       int id = node.getMember().getNode();

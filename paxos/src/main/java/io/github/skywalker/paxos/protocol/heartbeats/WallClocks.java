@@ -238,6 +238,14 @@ public final class WallClocks {
     return differs && (wasWrong || differingAtAnyRate(own, now) > clocks / 2) ? -middle : 0;
   }
 
+  /** Returns whether at least half of the known clocks differ from that of this node. */
+  public boolean lacksMajority(long now) {
+    long own = millis() + clock.jumpMillis();
+    long known =
+        1 + others.values().stream().filter(each -> now - each.atNanos <= MAX_AGE_NANOS).count();
+    return 2L * differingAtAnyRate(own, now) >= known;
+  }
+
   /**
    * Counts the clocks that differ from a time even if this node's monotonic clock has run as slow
    * or as fast as it may. That clock measures the way and the age of each reading.
