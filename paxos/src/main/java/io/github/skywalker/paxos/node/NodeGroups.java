@@ -117,7 +117,7 @@ public final class NodeGroups {
             readOnly,
             this::handOver);
     this.clockWatch =
-        new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
+        new ClockWatch(options.self(), peers.clocks, clock, balancer::setFit, options.observer());
     this.fileCheck = new ImmutableFileCheck(resources, open.values());
     FetchProgress fetched =
         options.managed().isPresent()

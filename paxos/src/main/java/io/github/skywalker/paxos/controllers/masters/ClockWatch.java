@@ -7,6 +7,7 @@ import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +38,13 @@ public final class ClockWatch {
   private final Member self;
   private final WallClocks clocks;
   private final Clock clock;
-  private final MasterBalancer balancer;
+  private final Consumer<Boolean> setFit;
   private final NodeObserver observer;
 
-  /** How many checks in a row have had another result than {@link #verdict}. */
-  private int changed;
+  private Verdict lastFound = Verdict.RIGHT;
+
+  /** How many checks in a row have found {@link #lastFound}; at most {@link #CHECKS}. */
+  private int inARow;
 
   private Verdict verdict = Verdict.RIGHT;
 
@@ -51,11 +54,15 @@ public final class ClockWatch {
   private volatile List<Health.Problem> warnings = List.of();
 
   public ClockWatch(
-      Member self, WallClocks clocks, Clock clock, MasterBalancer balancer, NodeObserver observer) {
+      Member self,
+      WallClocks clocks,
+      Clock clock,
+      Consumer<Boolean> setFit,
+      NodeObserver observer) {
     this.self = self;
     this.clocks = clocks;
     this.clock = clock;
-    this.balancer = balancer;
+    this.setFit = setFit;
     this.observer = observer;
   }
 
@@ -66,12 +73,14 @@ public final class ClockWatch {
     boolean isUnconfirmed = clocks.isUsed() && clocks.lacksMajority(now);
     Verdict found =
         ahead != 0 ? Verdict.WRONG : isUnconfirmed ? Verdict.UNCONFIRMED : Verdict.RIGHT;
-    changed = found == verdict ? 0 : changed + 1;
-    if (changed >= CHECKS) {
-      changed = 0;
+    inARow = found == lastFound ? Math.min(inARow + 1, CHECKS) : 1;
+    lastFound = found;
+    if (inARow < CHECKS) {
+      return;
+    }
+    if (found != verdict) {
       changeTo(found, ahead);
-    } else if (changed == 0
-        && found == Verdict.WRONG
+    } else if (found == Verdict.WRONG
         && Math.abs(ahead - reportedMillis) > WallClocks.MAX_DIFFERENCE_MILLIS) {
       warn(found, ahead);
     }
@@ -86,7 +95,7 @@ public final class ClockWatch {
       warn(found, ahead);
     }
     if (found == Verdict.WRONG || verdict == Verdict.WRONG) {
-      balancer.setFit(found != Verdict.WRONG);
+      setFit.accept(found != Verdict.WRONG);
       observer.clockDiffers(Duration.ofMillis(ahead));
     }
     verdict = found;

@@ -345,7 +345,7 @@ public final class MasterBalancer {
    * Sets whether this node may lead groups. If not, it hands over all of them, also those that are
    * not balanced, and the other nodes hand none over to it.
    */
-  void setFit(boolean fit) {
+  public void setFit(boolean fit) {
     isFit = fit && !isDraining;
     heartbeats.setMasterPriority(isFit ? priority : Heartbeats.CLOSING);
     changed();
