@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the nodes of a managed cluster and their client say about wrong clocks. Rule T2. */
+/** Tests the warnings of {@code ClockWatch}, and the refusal of request ids. Rule T2. */
 @VirtualTime
 final class ClockWarningsTest {
   private static final int NODES = 3;

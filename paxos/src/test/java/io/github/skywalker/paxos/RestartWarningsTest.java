@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The warnings of a managed node that has just started. */
+/** Tests the warnings of {@code Outages} on a managed node that has just started. */
 @VirtualTime
 final class RestartWarningsTest {
   private static final String DOWN = "are down";
