@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.github.skywalker</groupId>
     <artifactId>skywalker-parent</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
 
   <artifactId>skywalker-paxos</artifactId>

@@ -8,7 +8,7 @@
 
   <groupId>io.github.skywalker</groupId>
   <artifactId>skywalker-bom</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
 
   <name>Skywalker BOM</name>

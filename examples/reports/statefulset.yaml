@@ -46,7 +46,7 @@ spec:
             matchLabels: { app: reports }
       containers:
         - name: reports
-          image: reports:0.8.0
+          image: reports:0.9.0
           env:
             - name: POD_NAMESPACE
               valueFrom:

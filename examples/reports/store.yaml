@@ -29,7 +29,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: store
-          image: reports:0.8.0
+          image: reports:0.9.0
           command: [java, -cp, /opt/store.jar, io.github.skywalker.examples.reports.StoreServer, 0.0.0.0]
           resources:
             requests: { cpu: 50m, memory: 192Mi }

@@ -13,13 +13,13 @@ import java.util.zip.ZipInputStream;
 public final class Releases {
 
   /** The version of the last release. */
-  public static final String LAST_VERSION = "0.7.0";
+  public static final String LAST_VERSION = "0.8.0";
 
   /** The commit of the last release, as in {@code .ci/released-build}. */
-  public static final String LAST_COMMIT = "52ae31be";
+  public static final String LAST_COMMIT = "fec7c894a";
 
   /** The newest format that the last release knows. */
-  public static final int LAST_FORMAT = 7;
+  public static final int LAST_FORMAT = 8;
 
   /** The commit of version 0.3.0, the last one without versions of machines and without feeds. */
   public static final String COMMIT_OF_0_3_0 = "29fa508a";
@@ -39,6 +39,8 @@ public final class Releases {
           5,
           "0.6.0",
           6,
+          "0.7.0",
+          7,
           LAST_VERSION,
           LAST_FORMAT);
 
