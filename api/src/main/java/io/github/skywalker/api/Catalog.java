@@ -75,9 +75,7 @@ public interface Catalog {
    *
    * @throws IllegalArgumentException if shards cannot have this name
    */
-  default CompletableFuture<Void> deleteShards(String name) {
-    throw new UnsupportedOperationException("This catalog cannot delete shards");
-  }
+  CompletableFuture<Void> deleteShards(String name);
 
   /**
    * Sets the number of replicas of a group, or of all {@link Shards} with the name. They are added
@@ -99,10 +97,7 @@ public interface Catalog {
    * @param zone a {@link ManagedOptions#zone}; empty to end the preference
    * @throws IllegalArgumentException if the name or the zone is invalid
    */
-  default CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " does not implement preferZone"));
-  }
+  CompletableFuture<Void> preferZone(String name, Optional<String> zone);
 
   /**
    * Converts a static group to a managed one. It keeps its id, members and data, and continues to
@@ -140,11 +135,7 @@ public interface Catalog {
    * @param to the id of the node that gets one
    * @throws IllegalArgumentException if the name is invalid, or the nodes are the same
    */
-  default CompletableFuture<Void> moveReplica(String name, int from, int to) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(
-            getClass().getName() + " does not implement moveReplica"));
-  }
+  CompletableFuture<Void> moveReplica(String name, int from, int to);
 
   /**
    * Founds the cluster with the empty nodes at the {@link ManagedOptions#join} addresses, although
@@ -155,11 +146,7 @@ public interface Catalog {
    *     Status#UNAVAILABLE} if a join address does not answer or agree within the {@link
    *     ManagedOptions#foundingDelay} and ten seconds.
    */
-  default CompletableFuture<String> foundCluster() {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(
-            getClass().getName() + " does not implement foundCluster"));
-  }
+  CompletableFuture<String> foundCluster();
 
   /** Cancels the moves in progress, and starts no others until {@link #resumeMoves}. */
   CompletableFuture<Void> pauseMoves();
@@ -178,9 +165,7 @@ public interface Catalog {
    * nodes, and no move. Use it for monitoring: its cost does not grow with the number of such
    * groups. It always contains the catalog.
    */
-  default Layout overview() {
-    return layout();
-  }
+  Layout overview();
 
   /**
    * Returns the {@link #overview} with at least the first groups by id and by {@linkplain
@@ -189,44 +174,27 @@ public interface Catalog {
    *
    * @param first the number of groups; none are added if it is not positive
    */
-  default Layout.Excerpt excerpt(int first) {
-    return Layout.Excerpt.of(layout());
-  }
+  Layout.Excerpt excerpt(int first);
 
   /** Returns the sorted names of the groups of a type, as this node knows them. */
-  default List<String> namesOf(String type) {
-    return layout().groups().stream()
-        .filter(each -> each.id() != GROUP && each.type().equals(type))
-        .map(Layout.Group::name)
-        .sorted()
-        .toList();
-  }
+  List<String> namesOf(String type);
 
   /**
    * Returns the ids of the {@link Shards} with a name, by their indexes, from this node's copy of
    * the catalog. A deleted shard is left out. The list is empty if no shards have the name, or a
    * single group has it.
    */
-  default List<Integer> shardsOf(String name) {
-    return List.of();
-  }
+  List<Integer> shardsOf(String name);
 
   /**
    * Returns a text of the library with the names of groups and the addresses of nodes, in place of
    * the numbers that the cluster has chosen. The number of a group must follow the word "group".
    * Unknown numbers stay.
    */
-  default String withNames(String text) {
-    return text;
-  }
+  String withNames(String text);
 
   /** Returns the name of a group, as this node knows it; empty if it knows no such group. */
-  default Optional<String> nameOf(int group) {
-    return layout().groups().stream()
-        .filter(each -> each.id() == group)
-        .map(Layout.Group::name)
-        .findAny();
-  }
+  Optional<String> nameOf(int group);
 
   /**
    * A group in which no majority of the members votes, as its running members and those of the
@@ -267,11 +235,7 @@ public interface Catalog {
    * Returns the messages between groups that all recoveries so far have lost. If any group was
    * recovered, the call makes a linearizable read in each group of the cluster.
    */
-  default CompletableFuture<LostMessages> lostMessages() {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(
-            getClass().getName() + " does not implement lostMessages"));
-  }
+  CompletableFuture<LostMessages> lostMessages();
 
   /**
    * Pauses the delivery of messages and replies between all groups, as a backup below format 5
@@ -284,11 +248,7 @@ public interface Catalog {
    *     now
    * @throws IllegalArgumentException if the time is negative, or exceeds {@link #MAX_HOLD_TIME}
    */
-  default CompletableFuture<Void> holdMessages(long holder, Duration time) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(
-            getClass().getName() + " does not implement holdMessages"));
-  }
+  CompletableFuture<Void> holdMessages(long holder, Duration time);
 
   /**
    * A checkpoint on a node.

@@ -1,6 +1,5 @@
 package io.github.skywalker.api;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,11 +34,12 @@ public interface ClusterControl {
    *
    * @throws NodeException if this node lacks {@link NodeOptions#managed}
    */
-  default Catalog catalog() {
-    throw new NodeException(
-        Status.INVALID_NODE,
-        "This node is not part of a managed cluster: its options lack NodeOptions.managed");
-  }
+  Catalog catalog();
+
+  /**
+   * Returns the replica of a group on this node, also while it has none: {@link LocalReplica#of}.
+   */
+  LocalReplica replica(int group);
 
   /** Returns the calls that concern this node. */
   default NodeControl local() {
@@ -51,9 +51,7 @@ public interface ClusterControl {
    *
    * @param nodeId the id of any node of the cluster; 0 for this node
    */
-  default NodeControl on(int nodeId) {
-    throw new UnsupportedOperationException("This implementation cannot control single nodes");
-  }
+  NodeControl on(int nodeId);
 
   /**
    * Returns the members and followers of all groups of this node, including this node itself. In a
@@ -69,9 +67,7 @@ public interface ClusterControl {
    * @return false for a node that was not connected to this one since its start. In a managed
    *     cluster, {@link Catalog#layout} has the roles of all nodes.
    */
-  default boolean isWitness(int nodeId) {
-    return false;
-  }
+  boolean isWitness(int nodeId);
 
   /**
    * Returns the {@link NodeOptions#attributes} of this node or another one, ordered by name. The
@@ -85,18 +81,14 @@ public interface ClusterControl {
    * @return an unmodifiable map. It is empty if the node has no attributes, or has not been
    *     connected since this node started.
    */
-  default Map<String, String> attributes(int nodeId) {
-    return Map.of();
-  }
+  Map<String, String> attributes(int nodeId);
 
   /**
    * Whether this node has heard from a node within the last {@link NodeOptions#lease}, also if the
    * connection has closed since. True for this node itself. A service uses it to tell whether it is
    * cut off from a majority, or only waits for an election. Returns at once.
    */
-  default boolean hears(int nodeId) {
-    throw new UnsupportedOperationException("This node does not report whom it hears");
-  }
+  boolean hears(int nodeId);
 
   /**
    * Returns the state of a node.
@@ -116,9 +108,7 @@ public interface ClusterControl {
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master
    */
-  default CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
-    return transferMaster(group, nodeId).thenApply(ControlResult::of);
-  }
+  CompletableFuture<ControlResult> moveMaster(int group, int nodeId);
 
   /**
    * Makes this node, and all nodes that are connected to it, share the masters of their groups
@@ -129,9 +119,7 @@ public interface ClusterControl {
    * @return {@link Status#OK} when all nodes have begun; otherwise a refusal, whose detail names
    *     the nodes that have not
    */
-  default CompletableFuture<ControlResult> shareMasters() {
-    return balanceMasters().thenApply(ControlResult::of);
-  }
+  CompletableFuture<ControlResult> shareMasters();
 
   /**
    * Changes the voters of a group. All changes take effect together, or none does.
@@ -161,10 +149,8 @@ public interface ClusterControl {
    *     majority.
    * @return as {@link #changeMembership(int, long, List)}
    */
-  default CompletableFuture<ControlResult> changeMembership(
-      int group, long expectedVersion, List<MembershipChange> changes, boolean force) {
-    return unsupported();
-  }
+  CompletableFuture<ControlResult> changeMembership(
+      int group, long expectedVersion, List<MembershipChange> changes, boolean force);
 
   /**
    * Makes the same membership change in all static groups of this node. In each group, it makes
@@ -199,10 +185,7 @@ public interface ClusterControl {
    *     on which to repeat the call, and otherwise {@link Status#OK} without a version. It is safe
    *     to repeat the call after any result.
    */
-  default CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(
-      MembershipChange change) {
-    return unsupported();
-  }
+  CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(MembershipChange change);
 
   /**
    * Opens a group on this node while it is running. The node does not remember this: at the next
@@ -215,9 +198,7 @@ public interface ClusterControl {
    *     has a damaged log.
    * @throws IllegalArgumentException as {@link NodeOptions#checkFits}
    */
-  default CompletableFuture<Void> createGroup(GroupOptions options) {
-    return unsupported();
-  }
+  CompletableFuture<Void> createGroup(GroupOptions options);
 
   /**
    * Reads a piece of a checkpoint of this node, for a backup. The class {@code ClusterBackup} makes
@@ -234,10 +215,8 @@ public interface ClusterControl {
    * @return the piece. It is shorter than requested at the end of the file. The future fails with
    *     {@link NodeException} if the checkpoint does not exist any more or cannot be read.
    */
-  default CompletableFuture<byte[]> readCheckpoint(
-      int group, long instance, int file, long offset, int length) {
-    return unsupported();
-  }
+  CompletableFuture<byte[]> readCheckpoint(
+      int group, long instance, int file, long offset, int length);
 
   /**
    * Carries out one step in the creation of a group from a state. Only the class {@code
@@ -246,9 +225,7 @@ public interface ClusterControl {
    * @return the result. The future fails with {@link NodeException} if the step is refused.
    * @throws IllegalArgumentException if the bytes are no step
    */
-  default CompletableFuture<byte[]> importStep(byte[] step) {
-    return unsupported();
-  }
+  CompletableFuture<byte[]> importStep(byte[] step);
 
   /**
    * Switches the whole cluster to the newest format of data directories and messages. Call it after
@@ -263,9 +240,7 @@ public interface ClusterControl {
    *     version; the message names it. The call can be repeated. If a node fails during the call,
    *     some nodes may already use the newest format.
    */
-  default CompletableFuture<Formats> finalizeUpgrade() {
-    return unsupported();
-  }
+  CompletableFuture<Formats> finalizeUpgrade();
 
   /**
    * Sets the time of a group to the clock of this node. Call it when {@link Node#health} reports
@@ -282,9 +257,7 @@ public interface ClusterControl {
    *     Status#UNAVAILABLE} if the clock of this node does not agree with a majority of the
    *     members, or {@link Formats#enabled} is below 3. Otherwise a status of {@link Node#propose}.
    */
-  default CompletableFuture<ControlResult> resetTime(int group) {
-    return unsupported();
-  }
+  CompletableFuture<ControlResult> resetTime(int group);
 
   /**
    * Returns the versions of a group's machines, ordered by machine id.
@@ -292,9 +265,7 @@ public interface ClusterControl {
    * @param group the id of the group
    * @throws NodeException if the group is not open on this node
    */
-  default List<MachineVersion> versions(int group) {
-    throw new UnsupportedOperationException("This implementation lacks the call");
-  }
+  List<MachineVersion> versions(int group);
 
   /**
    * Raises the group's version of each machine to the highest {@link StateMachine#version} on its
@@ -308,9 +279,7 @@ public interface ClusterControl {
    *     {@link Formats#enabled} is below 4; the detail names the nodes, and no version has risen.
    *     Otherwise a status of {@link Node#propose}.
    */
-  default CompletableFuture<ControlResult> raiseVersions(int group) {
-    return unsupported();
-  }
+  CompletableFuture<ControlResult> raiseVersions(int group);
 
   /**
    * Returns the command at which a machine of a group has failed on this node, with its bytes. Asks
@@ -320,9 +289,7 @@ public interface ClusterControl {
    * @return the future fails with {@link NodeException} if this node has no such replica, or none
    *     of its machines has failed
    */
-  default CompletableFuture<FailedCommand> failedCommand(int group) {
-    return unsupported();
-  }
+  CompletableFuture<FailedCommand> failedCommand(int group);
 
   /**
    * Skips a command at which the machines of all replicas have failed. The decision is in the log
@@ -342,10 +309,8 @@ public interface ClusterControl {
    *     replica has not reached it yet. {@link Status#UNAVAILABLE} if a member is down and not
    *     named, or {@link Formats#enabled} is below 4. Otherwise a status of {@link Node#propose}.
    */
-  default CompletableFuture<ControlResult> skipCommand(
-      int group, long instance, int command, Set<Integer> down) {
-    return unsupported();
-  }
+  CompletableFuture<ControlResult> skipCommand(
+      int group, long instance, int command, Set<Integer> down);
 
   /**
    * Describes the difference between the states of a group.
@@ -354,9 +319,7 @@ public interface ClusterControl {
    * @return empty if the group has no dispute. Fails with {@link Status#INVALID_NODE} if this node
    *     has no such replica.
    */
-  default CompletableFuture<Optional<Dispute>> dispute(int group) {
-    return unsupported();
-  }
+  CompletableFuture<Optional<Dispute>> dispute(int group);
 
   /**
    * Names the replica whose state is right, and so ends a {@link Dispute}. A running replica with
@@ -381,9 +344,7 @@ public interface ClusterControl {
    *     named node is no full member, and has neither a running replica nor a digest in the
    *     dispute.
    */
-  default CompletableFuture<ControlResult> resolveDispute(int group, int nodeId) {
-    return unsupported();
-  }
+  CompletableFuture<ControlResult> resolveDispute(int group, int nodeId);
 
   /**
    * Asks whether a node can be stopped now without stopping a group. That is so if each group in
@@ -401,46 +362,17 @@ public interface ClusterControl {
    * @return the answer of that node. The future fails with {@link NodeException} as for {@link
    *     #report}.
    */
-  default CompletableFuture<StopCheck> checkStop(int nodeId) {
-    return unsupported();
-  }
+  CompletableFuture<StopCheck> checkStop(int nodeId);
 
   /**
    * Returns the groups that are open on connected nodes but not on this one, each with the ids of
    * these nodes. A group with the id of an own group and other founders counts too. Calls that work
    * on all groups of this node do not cover them.
    */
-  default SortedMap<Integer, SortedSet<Integer>> otherGroups() {
-    return Collections.emptySortedMap();
-  }
+  SortedMap<Integer, SortedSet<Integer>> otherGroups();
 
   /** Returns the answer of {@link NodeOptions#backupGuard}. A witness asks a full node. */
-  default CompletableFuture<String> backupStamp() {
-    return BackupGuard.NONE.stamp();
-  }
-
-  /**
-   * @deprecated Use {@link #moveMaster}.
-   */
-  @Deprecated
-  CompletableFuture<ProposeResult> transferMaster(int group, int nodeId);
-
-  /**
-   * @deprecated Use {@link #shareMasters}.
-   */
-  @Deprecated
-  CompletableFuture<ProposeResult> balanceMasters();
-
-  /**
-   * @deprecated Use {@link #on} and {@link NodeControl#checkpoint}.
-   */
-  @Deprecated
-  CompletableFuture<ProposeResult> checkpoint(int nodeId, int group);
-
-  private static <T> CompletableFuture<T> unsupported() {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This implementation lacks the call"));
-  }
+  CompletableFuture<String> backupStamp();
 
   /**
    * Selects some groups of a node, because there can be thousands. Groups with a problem come

@@ -48,10 +48,11 @@ public record ControlResult(
   }
 
   /**
-   * Returns the result in the form of the deprecated calls, whose {@link ProposeResult#instance} is
+   * Returns the result in the form of a proposal's result, whose {@link ProposeResult#instance} is
    * the membership version.
    */
   public ProposeResult toProposeResult() {
-    return new ProposeResult(status, membershipVersion.orElse(0), null, master, detail);
+    return new ProposeResult(
+        status, membershipVersion.orElse(0), null, master, detail, status == Status.OK, false);
   }
 }

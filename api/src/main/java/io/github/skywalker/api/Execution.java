@@ -43,68 +43,24 @@ public record Execution(
     Optional<String> sender,
     Optional<MessageReply> reply,
     Validity validity) {
-  /** Creates an execution that is {@link Validity#UNCHECKED}. */
-  public Execution(
-      int group,
-      long instance,
-      int origin,
-      ByteBuffer value,
-      Instant time,
-      int version,
-      boolean isDiskFull,
-      Effects effects,
-      Optional<String> sender,
-      Optional<MessageReply> reply) {
-    this(
-        group,
-        instance,
-        origin,
-        value,
-        time,
-        version,
-        isDiskFull,
-        effects,
-        sender,
-        reply,
-        Validity.UNCHECKED);
-  }
 
-  /** Creates the execution of a proposal, with {@link Effects#NONE}. */
-  public Execution(
-      int group,
-      long instance,
-      int origin,
-      ByteBuffer value,
-      Instant time,
-      int version,
-      boolean isDiskFull) {
-    this(
+  /**
+   * Creates the execution of a proposal, for the unit test of a machine. It has version 0, enough
+   * disk space, and {@link Effects#NONE}.
+   */
+  public static Execution of(int group, long instance, int origin, ByteBuffer value, Instant time) {
+    return new Execution(
         group,
         instance,
         origin,
         value,
         time,
-        version,
-        isDiskFull,
+        0,
+        false,
         Effects.NONE,
         Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Creates an execution in a group with enough disk space. */
-  public Execution(
-      int group, long instance, int origin, ByteBuffer value, Instant time, int version) {
-    this(group, instance, origin, value, time, version, false);
-  }
-
-  /** Creates an execution in version 0. */
-  public Execution(int group, long instance, int origin, ByteBuffer value, Instant time) {
-    this(group, instance, origin, value, time, 0);
-  }
-
-  /** Creates an execution in a group without a time. */
-  public Execution(int group, long instance, int origin, ByteBuffer value) {
-    this(group, instance, origin, value, Instant.EPOCH);
+        Optional.empty(),
+        Validity.UNCHECKED);
   }
 
   /** Returns a copy of the proposed bytes. It belongs to the caller. */

@@ -63,7 +63,5 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
    * is cleared and read again. The subscription has started when all first copies are complete. A
    * first position that this feed names has no effect.
    */
-  default FeedSubscription mirror(Mirror mirror) {
-    throw new UnsupportedOperationException("mirror");
-  }
+  FeedSubscription mirror(Mirror mirror);
 }

@@ -48,7 +48,5 @@ public interface GroupFeed extends Feed {
    * subscriber without a name that still needs deleted events falls behind. Fails with {@link
    * Status#CONFLICT} for a position of another history.
    */
-  default CompletableFuture<Void> trim(FeedPosition upTo) {
-    return CompletableFuture.failedFuture(new UnsupportedOperationException("trim"));
-  }
+  CompletableFuture<Void> trim(FeedPosition upTo);
 }

@@ -73,14 +73,6 @@ public interface GroupHandle {
   }
 
   /**
-   * @deprecated Use {@link #propose(byte[], ProposeOptions)}, which does the same.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
-    return propose(value, options);
-  }
-
-  /**
    * Proposes a value with a {@linkplain ProposeOptions#requestId request id}, and repeats it until
    * its outcome is known or its deadline has passed. The value is executed at most once. A call
    * outlasts an overload and a lost majority. It ends at once if another attempt needs an action of
@@ -96,16 +88,14 @@ public interface GroupHandle {
    * @return never completes exceptionally. The {@link ProposeResult#fate} covers all attempts of
    *     this call.
    */
-  default CompletableFuture<ProposeResult> call(byte[] value, ProposeOptions options) {
-    throw new UnsupportedOperationException("This handle cannot repeat a proposal");
-  }
+  CompletableFuture<ProposeResult> call(byte[] value, ProposeOptions options);
 
   /**
    * Asks for the {@linkplain Execution#version version} of the group's only machine, like a
    * linearizable query. The version never decreases.
    *
    * @return the future fails with {@link NodeException}: with {@link Status#CONFLICT} if the group
-   *     has several machines, or if a node of version 0.7.0 gets the request
+   *     has several machines
    */
   default CompletableFuture<Integer> version() {
     return version(0);
@@ -116,21 +106,16 @@ public interface GroupHandle {
    *
    * @param machineId 0 for the only machine
    */
-  default CompletableFuture<Integer> version(int machineId) {
-    throw new UnsupportedOperationException("This handle cannot ask for a version");
-  }
+  CompletableFuture<Integer> version(int machineId);
 
   /**
    * Asks for the master of the group, with its attributes. The master itself answers, so the call
    * waits during an election. A client needs the right to query the group.
    *
    * @return a node that was master at some moment of the call. The future fails with {@link
-   *     NodeException} like a query: with {@link Status#CONFLICT} if the group elects no master, or
-   *     if a node of version 0.7.0 gets the request.
+   *     NodeException} like a query: with {@link Status#CONFLICT} if the group elects no master.
    */
-  default CompletableFuture<NodeInfo> master() {
-    throw new UnsupportedOperationException("This handle cannot ask for the master");
-  }
+  CompletableFuture<NodeInfo> master();
 
   /**
    * Whether the group is ready for a further proposal of this node or client: the waiting ones are
@@ -151,9 +136,7 @@ public interface GroupHandle {
    * <p>The call reserves nothing, so other callers or a very large value can still cause a refusal.
    * A proposal without room is not refused for that reason alone.
    */
-  default boolean hasRoom() {
-    throw new UnsupportedOperationException("This handle does not know its waiting proposals");
-  }
+  boolean hasRoom();
 
   /**
    * Returns a future that completes on the callback thread when {@link #hasRoom} is true, also if
@@ -161,9 +144,7 @@ public interface GroupHandle {
    * the latest when the waiting requests of this node or client have ended, so the future needs no
    * timeout, and never completes exceptionally. A closed node or client returns a completed future.
    */
-  default CompletableFuture<Void> awaitRoom() {
-    throw new UnsupportedOperationException("This handle does not know its waiting proposals");
-  }
+  CompletableFuture<Void> awaitRoom();
 
   /**
    * Asks the group a question, like {@link Node#query}.

@@ -55,8 +55,8 @@ public record Health(
     }
 
     /** Creates a problem whose subject has the numbers of the groups. */
-    public Problem(SortedSet<Integer> groups, String reason) {
-      this(
+    public static Problem of(SortedSet<Integer> groups, String reason) {
+      return new Problem(
           groups,
           reason,
           groups.isEmpty() ? "" : (groups.size() == 1 ? "group " : "groups ") + ranges(groups));
@@ -64,7 +64,7 @@ public record Health(
 
     /** Returns a problem that concerns no particular group. */
     public static Problem ofNode(String reason) {
-      return new Problem(new TreeSet<>(), reason);
+      return of(new TreeSet<>(), reason);
     }
 
     /** Returns the subject and the reason, for example "groups 0-9, 12: halted: ...". */
@@ -101,22 +101,6 @@ public record Health(
     warnings = List.copyOf(warnings);
     brokenGroups = Collections.unmodifiableSortedSet(new TreeSet<>(brokenGroups));
     waitingGroups = Collections.unmodifiableSortedSet(new TreeSet<>(waitingGroups));
-  }
-
-  /** Creates the health of a node that is fit and ready unless it has problems. */
-  public Health(List<Problem> problems, List<Problem> warnings) {
-    this(
-        problems,
-        warnings,
-        new TreeSet<>(),
-        new TreeSet<>(),
-        problems.isEmpty(),
-        problems.isEmpty());
-  }
-
-  /** Creates a health without warnings. */
-  public Health(List<Problem> problems) {
-    this(problems, List.of());
   }
 
   /** Returns "ready" if the node is, the problems, and then the warnings, one on each line. */

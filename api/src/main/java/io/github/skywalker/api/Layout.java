@@ -38,16 +38,6 @@ public record Layout(
     roundTrips = List.copyOf(roundTrips);
   }
 
-  /** Creates a layout without round trips. */
-  public Layout(
-      String clusterId,
-      List<Host> nodes,
-      List<Group> groups,
-      boolean isPaused,
-      List<String> notes) {
-    this(clusterId, nodes, groups, isPaused, notes, List.of());
-  }
-
   /**
    * The round trip between two zones, or between the nodes of one zone.
    *
@@ -106,35 +96,7 @@ public record Layout(
       int replicas,
       Optional<Volume> volume,
       boolean isWitness,
-      Optional<Absence> absence) {
-    /** Creates a node without an absence. */
-    public Host(
-        Member member,
-        String zone,
-        State state,
-        boolean isUp,
-        int replicas,
-        Optional<Volume> volume,
-        boolean isWitness) {
-      this(member, zone, state, isUp, replicas, volume, isWitness, Optional.empty());
-    }
-
-    /** Creates a full node. */
-    public Host(
-        Member member,
-        String zone,
-        State state,
-        boolean isUp,
-        int replicas,
-        Optional<Volume> volume) {
-      this(member, zone, state, isUp, replicas, volume, false);
-    }
-
-    /** Creates a full node that has not reported a disk. */
-    public Host(Member member, String zone, State state, boolean isUp, int replicas) {
-      this(member, zone, state, isUp, replicas, Optional.empty());
-    }
-  }
+      Optional<Absence> absence) {}
 
   /**
    * The time for which a node has been down, as this node has seen it since its own start.
@@ -200,18 +162,6 @@ public record Layout(
     /** Copies the list. */
     public Group {
       replicas = List.copyOf(replicas);
-    }
-
-    /** Creates a group that has no size and no preferred zone, and is not pinned. */
-    public Group(
-        int id,
-        String name,
-        String type,
-        int wantedReplicas,
-        List<Replica> replicas,
-        int master,
-        Optional<Move> move) {
-      this(id, name, type, wantedReplicas, replicas, master, move, 0, false, Optional.empty());
     }
 
     /** Whether fewer members vote than the group should have. */

@@ -1,7 +1,6 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -32,7 +31,7 @@ public interface LocalReplica {
    * missing replica is a failure, as for a static group of this node.
    */
   static LocalReplica of(Node node, int group) {
-    return new ReplicaOnNode(Objects.requireNonNull(node, "node"), group);
+    return node.control().replica(group);
   }
 
   /** The id of the group. */

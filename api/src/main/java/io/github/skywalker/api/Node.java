@@ -1,14 +1,9 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running node of a cluster. It hosts any number of groups. {@code PaxosNode.start} starts one.
@@ -32,13 +27,8 @@ public interface Node extends GroupAccess, AutoCloseable {
   /** The id of this node, and the address that other nodes connect to. */
   Member self();
 
-  /**
-   * The name of the cluster, from {@link NodeOptions#clusterName}. An implementation without one
-   * returns an empty string.
-   */
-  default String clusterName() {
-    return "";
-  }
+  /** The name of the cluster, from {@link NodeOptions#clusterName}. */
+  String clusterName();
 
   /**
    * The ids of the groups that have an open replica on this node. {@link Catalog#layout} has all
@@ -54,9 +44,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * @param group the id of the group
    * @return empty if the group is not open on this node
    */
-  default Optional<LocalReplica> replica(int group) {
-    return groups().contains(group) ? Optional.of(LocalReplica.of(this, group)) : Optional.empty();
-  }
+  Optional<LocalReplica> replica(int group);
 
   /**
    * Returns the handle of a managed group, which need not exist yet, or have a replica on this
@@ -66,9 +54,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * @throws IllegalStateException if this node has no {@link NodeOptions#managed}
    */
   @Override
-  default GroupHandle group(String name) {
-    throw new UnsupportedOperationException("This node has no handles for groups");
-  }
+  GroupHandle group(String name);
 
   /**
    * Returns the shards with a name, which need not exist yet. A client returns the same kind of
@@ -78,9 +64,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * @throws IllegalStateException if this node has no {@link NodeOptions#managed}
    */
   @Override
-  default Shards shards(String name) {
-    throw new UnsupportedOperationException("This node has no shards");
-  }
+  Shards shards(String name);
 
   /**
    * Proposes a value. If it is chosen, the group's state machine executes it exactly once on every
@@ -118,12 +102,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * therefore delays the results of all groups. Pass such an action to {@code thenApplyAsync} with
    * an executor, or set {@link NodeOptions#callbackExecutor}.
    */
-  default CompletableFuture<ProposeResult> propose(
-      int group, byte[] value, ProposeOptions options) {
-    CompletableFuture<ProposeResult> future = new CompletableFuture<>();
-    propose(group, value, options, future::complete);
-    return future;
-  }
+  CompletableFuture<ProposeResult> propose(int group, byte[] value, ProposeOptions options);
 
   /** Calls {@link #propose(int, byte[], ProposeOptions)} with the default options. */
   default CompletableFuture<ProposeResult> propose(int group, byte[] value) {
@@ -142,30 +121,22 @@ public interface Node extends GroupAccess, AutoCloseable {
    *     if the machine has thrown an exception or the group has no such machine, and otherwise as
    *     for {@link LocalReplica#readBarrier}.
    */
-  default CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node has no queries"));
-  }
+  CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency);
 
   /**
    * Like {@link #query(int, byte[], ReadConsistency)}, but asks one of several machines of a group.
    *
    * @param machineId the {@link StateMachine#machineId} of a {@link QueryMachine}
    */
-  default CompletableFuture<byte[]> query(
-      int group, int machineId, byte[] question, ReadConsistency consistency) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node has no queries to a chosen machine"));
-  }
+  CompletableFuture<byte[]> query(
+      int group, int machineId, byte[] question, ReadConsistency consistency);
 
   /**
    * Returns the change feeds: those of all managed groups, and those of the static groups of this
    * node.
    */
   @Override
-  default Feeds feeds() {
-    throw new UnsupportedOperationException("This node has no feeds");
-  }
+  Feeds feeds();
 
   /**
    * Returns whether this node can serve all its groups, and if not, the reasons. A group can be
@@ -176,9 +147,7 @@ public interface Node extends GroupAccess, AutoCloseable {
    * <p>The result also has {@linkplain Health#warnings warnings}. The call is cheap, and {@link
    * Health#isReady} can be used for a readiness probe.
    */
-  default Health health() {
-    throw new UnsupportedOperationException("This node does not report its health");
-  }
+  Health health();
 
   /**
    * Waits until this node can serve all its groups. A managed node does not wait for groups that
@@ -191,34 +160,22 @@ public interface Node extends GroupAccess, AutoCloseable {
    *     managed node, a halt counts only if the group works on another member, or all groups have
    *     halted.
    */
-  default CompletableFuture<Void> ready() {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node does not report its health"));
-  }
+  CompletableFuture<Void> ready();
 
   /**
    * Returns the totals of this node over all its groups, for monitoring systems. The call reads
    * only the groups that have changed since the last one. It also works after the node was closed.
    */
-  default NodeStatistics statistics() {
-    throw new UnsupportedOperationException("This node has no statistics");
-  }
+  NodeStatistics statistics();
 
-  /**
-   * Returns the formats that this node writes and reads. An implementation with a single format
-   * returns format 1.
-   */
-  default Formats formats() {
-    return new Formats(1, 1, true);
-  }
+  /** Returns the formats that this node writes and reads. */
+  Formats formats();
 
   /**
    * Returns the calls of an operator, for this node and all others: changes of members and masters,
    * checkpoints, groups, upgrades and reports.
    */
-  default ClusterControl control() {
-    throw new UnsupportedOperationException("This node cannot control other nodes");
-  }
+  ClusterControl control();
 
   /** Stops the node. Calls {@link #close(Duration)} with a timeout of ten seconds. */
   @Override
@@ -251,219 +208,5 @@ public interface Node extends GroupAccess, AutoCloseable {
    * @return whether the node has stopped completely; false if a machine or callback has not
    *     returned, or has called this method. A later call returns true when it has returned.
    */
-  default boolean close(Duration timeout) {
-    close();
-    return true;
-  }
-
-  /* Calls that have moved to replica(int). */
-
-  /**
-   * @deprecated Use {@link LocalReplica#hasRoom}, or {@link GroupHandle#hasRoom} for a managed
-   *     group.
-   */
-  @Deprecated
-  default boolean hasRoom(int group) {
-    throw new UnsupportedOperationException("This node does not know its waiting proposals");
-  }
-
-  /**
-   * @deprecated Use {@link LocalReplica#awaitRoom}, or {@link GroupHandle#awaitRoom} for a managed
-   *     group.
-   */
-  @Deprecated
-  default CompletableFuture<Void> awaitRoom(int group) {
-    throw new UnsupportedOperationException("This node does not know its waiting proposals");
-  }
-
-  /**
-   * @deprecated Use {@link LocalReplica#readBarrier}.
-   */
-  @Deprecated
-  CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency);
-
-  /**
-   * @deprecated Use {@link LocalReplica#read(ReadConsistency, Callable)}.
-   */
-  @Deprecated
-  default <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Callable<T> function) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node cannot read between two executions"));
-  }
-
-  /**
-   * @deprecated Use {@link LocalReplica#read(ReadConsistency, Duration, Callable)}.
-   */
-  @Deprecated
-  default <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Duration timeout, Callable<T> function) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("This node has no timeouts for single reads"));
-  }
-
-  /**
-   * @deprecated Use {@link LocalReplica#membership}.
-   */
-  @Deprecated
-  Membership membership(int group);
-
-  /**
-   * @deprecated Use {@link LocalReplica#cluster}.
-   */
-  @Deprecated
-  Cluster cluster(int group);
-
-  /**
-   * @deprecated Use {@link LocalReplica#master}.
-   */
-  @Deprecated
-  Optional<Master> master(int group);
-
-  /**
-   * @deprecated Use {@link LocalReplica#isMaster}.
-   */
-  @Deprecated
-  boolean isMaster(int group);
-
-  /**
-   * @deprecated Use {@link LocalReplica#fencingToken}.
-   */
-  @Deprecated
-  default OptionalLong fencingToken(int group) {
-    throw new UnsupportedOperationException("This node has no fencing tokens");
-  }
-
-  /**
-   * @deprecated Use {@link LocalReplica#report}.
-   */
-  @Deprecated
-  GroupReport report(int group);
-
-  /* Calls that have moved to control(). */
-
-  /**
-   * @deprecated Use {@link ClusterControl#changeMembership(int, long, List)}.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> changeMembership(
-      int group, long expectedVersion, List<MembershipChange> changes) {
-    return changeMembership(group, expectedVersion, changes, false);
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#changeMembership(int, long, List, boolean)}.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> changeMembership(
-      int group, long expectedVersion, List<MembershipChange> changes, boolean force) {
-    return OldResults.of(control().changeMembership(group, expectedVersion, changes, force));
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#changeEverywhere}.
-   */
-  @Deprecated
-  default CompletableFuture<SortedMap<Integer, ProposeResult>> changeEverywhere(
-      MembershipChange change) {
-    return OldResults.ofGroups(control().changeEverywhere(change));
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#changeEverywhere}.
-   */
-  @Deprecated
-  default CompletableFuture<SortedMap<Integer, ProposeResult>> replaceEverywhere(
-      int nodeId, Member by) {
-    return changeEverywhere(new MembershipChange.Replace(nodeId, by));
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#updateAddresses}.
-   */
-  @Deprecated
-  default CompletableFuture<SortedMap<Integer, ProposeResult>> updateAddresses() {
-    return OldResults.ofGroups(control().local().updateAddresses());
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#retireMaster}.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> retireMaster(int group) {
-    return OldResults.of(control().local().retireMaster(group));
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#moveMaster}.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> transferMaster(int group, int nodeId) {
-    return OldResults.of(control().local().moveMaster(group, nodeId));
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#checkpoint}.
-   */
-  @Deprecated
-  default CompletableFuture<Long> checkpoint(int group) {
-    return control().local().checkpoint(group);
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#readCheckpoint}.
-   */
-  @Deprecated
-  default CompletableFuture<byte[]> readCheckpoint(
-      int group, long instance, int file, long offset, int length) {
-    return control().readCheckpoint(group, instance, file, offset, length);
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#pauseLogCleaner}.
-   */
-  @Deprecated
-  default void pauseLogCleaner(int group) {
-    OldResults.require(control().local().pauseLogCleaner(group));
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#resumeLogCleaner}.
-   */
-  @Deprecated
-  default void resumeLogCleaner(int group) {
-    OldResults.require(control().local().resumeLogCleaner(group));
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#createGroup}.
-   */
-  @Deprecated
-  default CompletableFuture<Void> createGroup(GroupOptions options) {
-    return control().createGroup(options);
-  }
-
-  /**
-   * @deprecated Use {@link NodeControl#removeGroup}.
-   */
-  @Deprecated
-  default CompletableFuture<Void> removeGroup(int group) {
-    return control().local().removeGroup(group);
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#finalizeUpgrade}.
-   */
-  @Deprecated
-  default CompletableFuture<Formats> finalizeUpgrade() {
-    return control().finalizeUpgrade();
-  }
-
-  /**
-   * @deprecated Use {@link ClusterControl#resetTime}.
-   */
-  @Deprecated
-  default CompletableFuture<ProposeResult> resetTime(int group) {
-    return OldResults.of(control().resetTime(group));
-  }
+  boolean close(Duration timeout);
 }

@@ -43,17 +43,7 @@ public interface NodeControl {
    *     or does not vote; {@link Status#NOT_CAUGHT_UP} if it lags; {@link Status#CONFLICT} while
    *     another transfer is in progress. The detail states the reason.
    */
-  default CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
-    return transferMaster(group, nodeId);
-  }
-
-  /**
-   * The former name of {@link #moveMaster}.
-   *
-   * @deprecated Use {@link #moveMaster}.
-   */
-  @Deprecated
-  CompletableFuture<ControlResult> transferMaster(int group, int nodeId);
+  CompletableFuture<ControlResult> moveMaster(int group, int nodeId);
 
   /**
    * Takes a checkpoint now, independently of {@link GroupOptions#checkpointInstances}.

@@ -47,64 +47,6 @@ public record NodeReport(
     notes = List.copyOf(notes);
   }
 
-  /** Creates a report without notes. */
-  public NodeReport(
-      Member node,
-      String libraryVersion,
-      Duration uptime,
-      boolean isClosing,
-      int haltedGroups,
-      long diskBytes,
-      long freeDiskBytes,
-      NodeStatistics statistics,
-      List<Problem> problems,
-      int foundGroups,
-      List<GroupState> shownGroups,
-      List<String> warnings) {
-    this(
-        node,
-        libraryVersion,
-        uptime,
-        isClosing,
-        haltedGroups,
-        diskBytes,
-        freeDiskBytes,
-        statistics,
-        problems,
-        foundGroups,
-        shownGroups,
-        warnings,
-        List.of());
-  }
-
-  /** Creates a report without warnings. */
-  public NodeReport(
-      Member node,
-      String libraryVersion,
-      Duration uptime,
-      boolean isClosing,
-      int haltedGroups,
-      long diskBytes,
-      long freeDiskBytes,
-      NodeStatistics statistics,
-      List<Problem> problems,
-      int foundGroups,
-      List<GroupState> shownGroups) {
-    this(
-        node,
-        libraryVersion,
-        uptime,
-        isClosing,
-        haltedGroups,
-        diskBytes,
-        freeDiskBytes,
-        statistics,
-        problems,
-        foundGroups,
-        shownGroups,
-        List.of());
-  }
-
   /**
    * Whether the node can serve all its groups. {@link Health#isReady} asks less of a managed node.
    */

@@ -40,83 +40,6 @@ public record NodeStatistics(
     Repairs repairs,
     Map<BackgroundJob, Job> background) {
 
-  /** Creates the totals of a node without figures of its background work. */
-  public NodeStatistics(
-      Proposals proposals,
-      Log log,
-      Groups groups,
-      Checkpoints checkpoints,
-      List<Queue> queues,
-      Connections connections,
-      Optional<Instant> certificateExpiry,
-      FeedStatistics feeds,
-      Repairs repairs) {
-    this(
-        proposals,
-        log,
-        groups,
-        checkpoints,
-        queues,
-        connections,
-        certificateExpiry,
-        feeds,
-        repairs,
-        Map.of());
-  }
-
-  /** Creates the totals of a node without repairs. */
-  public NodeStatistics(
-      Proposals proposals,
-      Log log,
-      Groups groups,
-      Checkpoints checkpoints,
-      List<Queue> queues,
-      Connections connections,
-      Optional<Instant> certificateExpiry,
-      FeedStatistics feeds) {
-    this(
-        proposals,
-        log,
-        groups,
-        checkpoints,
-        queues,
-        connections,
-        certificateExpiry,
-        feeds,
-        new Repairs(Map.of(), 0));
-  }
-
-  /** Creates the totals of a node without feeds. */
-  public NodeStatistics(
-      Proposals proposals,
-      Log log,
-      Groups groups,
-      Checkpoints checkpoints,
-      List<Queue> queues,
-      Connections connections,
-      Optional<Instant> certificateExpiry) {
-    this(
-        proposals,
-        log,
-        groups,
-        checkpoints,
-        queues,
-        connections,
-        certificateExpiry,
-        FeedStatistics.NONE);
-  }
-
-  /** Creates the totals of a node without TLS. */
-  public NodeStatistics(
-      Proposals proposals,
-      Log log,
-      Groups groups,
-      Checkpoints checkpoints,
-      List<Queue> queues,
-      Connections connections) {
-    this(proposals, log, groups, checkpoints, queues, connections, Optional.empty());
-  }
-
   /** Copies the list and the map. */
   public NodeStatistics {
     queues = List.copyOf(queues);
@@ -176,13 +99,7 @@ public record NodeStatistics(
    * @param isDamaged whether damage keeps the log from freeing space; see {@link Health#warnings}
    */
   public record Log(
-      Durations syncs, long records, long writtenBytes, long sizeBytes, boolean isDamaged) {
-
-    /** Creates the totals of an intact log. */
-    public Log(Durations syncs, long records, long writtenBytes, long sizeBytes) {
-      this(syncs, records, writtenBytes, sizeBytes, false);
-    }
-  }
+      Durations syncs, long records, long writtenBytes, long sizeBytes, boolean isDamaged) {}
 
   /**
    * The groups that are open on a node. A lag is a number of instances, and is measured from the
@@ -211,58 +128,7 @@ public record NodeStatistics(
       long applyingLag,
       long maxApplyingLag,
       int broken,
-      int hung) {
-
-    /** Creates the totals of a node without machines that hang. */
-    public Groups(
-        int open,
-        int led,
-        int unavailable,
-        long elections,
-        long electionsWon,
-        long learningLag,
-        long maxLearningLag,
-        long applyingLag,
-        long maxApplyingLag,
-        int broken) {
-      this(
-          open,
-          led,
-          unavailable,
-          elections,
-          electionsWon,
-          learningLag,
-          maxLearningLag,
-          applyingLag,
-          maxApplyingLag,
-          broken,
-          0);
-    }
-
-    /** Creates the totals of a node without broken groups. */
-    public Groups(
-        int open,
-        int led,
-        int unavailable,
-        long elections,
-        long electionsWon,
-        long learningLag,
-        long maxLearningLag,
-        long applyingLag,
-        long maxApplyingLag) {
-      this(
-          open,
-          led,
-          unavailable,
-          elections,
-          electionsWon,
-          learningLag,
-          maxLearningLag,
-          applyingLag,
-          maxApplyingLag,
-          0);
-    }
-  }
+      int hung) {}
 
   /**
    * The checkpoints of the open groups.
@@ -281,10 +147,6 @@ public record NodeStatistics(
    * @param disputed the number of replicas whose group has a {@link Dispute}
    */
   public record Repairs(Map<RepairCause, Long> begun, int rebuilding, int disputed) {
-    /** Creates the numbers of a node without disputes. */
-    public Repairs(Map<RepairCause, Long> begun, int rebuilding) {
-      this(begun, rebuilding, 0);
-    }
 
     /** Copies the map, and adds the causes that it lacks. */
     public Repairs {

@@ -48,32 +48,12 @@ public record ProposeOptions(
   /** Options with all defaults. */
   public static final ProposeOptions DEFAULT =
       new ProposeOptions(
-          OptionalInt.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty());
-
-  /** Creates options without a condition. */
-  public ProposeOptions(
-      OptionalInt machineId,
-      Optional<Duration> timeout,
-      OptionalLong masterVersion,
-      Optional<RequestId> requestId,
-      int requiredVersion) {
-    this(machineId, timeout, masterVersion, requestId, requiredVersion, Optional.empty());
-  }
-
-  /** Creates options that require no version of the machine. */
-  public ProposeOptions(
-      OptionalInt machineId,
-      Optional<Duration> timeout,
-      OptionalLong masterVersion,
-      Optional<RequestId> requestId) {
-    this(machineId, timeout, masterVersion, requestId, 0);
-  }
-
-  /** Creates options without a request id. */
-  public ProposeOptions(
-      OptionalInt machineId, Optional<Duration> timeout, OptionalLong masterVersion) {
-    this(machineId, timeout, masterVersion, Optional.empty());
-  }
+          OptionalInt.empty(),
+          Optional.empty(),
+          OptionalLong.empty(),
+          Optional.empty(),
+          0,
+          Optional.empty());
 
   /**
    * Checks the timeout and the required version.

@@ -28,30 +28,9 @@ public record ProposeResult(
     boolean isOutputKnown,
     boolean isVersionTooLow) {
 
-  /** Creates a result that is no refusal for a version. */
-  public ProposeResult(
-      Status status,
-      long instance,
-      @Nullable Object output,
-      Optional<Member> master,
-      String detail,
-      boolean isOutputKnown) {
-    this(status, instance, output, master, detail, isOutputKnown, false);
-  }
-
-  /** Creates a result whose output is known if the status is {@link Status#OK}. */
-  public ProposeResult(
-      Status status,
-      long instance,
-      @Nullable Object output,
-      Optional<Member> master,
-      String detail) {
-    this(status, instance, output, master, detail, status == Status.OK);
-  }
-
   /** Creates a result that has only a status and an explanation. */
   public static ProposeResult of(Status status, String detail) {
-    return new ProposeResult(status, 0, null, Optional.empty(), detail);
+    return new ProposeResult(status, 0, null, Optional.empty(), detail, status == Status.OK, false);
   }
 
   /** Creates the refusal of a proposal whose group has not reached the required version. */

@@ -10,11 +10,6 @@ public enum ReadConsistency {
    */
   LINEARIZABLE,
   /**
-   * @deprecated Use {@link #LINEARIZABLE}, which means the same.
-   */
-  @Deprecated
-  MAJORITY,
-  /**
    * The read sees the values that this node has applied so far. It may miss newer ones. The barrier
    * completes immediately and sends no message.
    */

@@ -66,18 +66,13 @@ public record TlsOptions(
     Objects.requireNonNull(certifiedId, "TlsOptions.certifiedId");
   }
 
-  /** Creates options for certificates that name the ids of their nodes. */
-  public TlsOptions(Path certificate, Path key, Path authority, Optional<KeyPassword> keyPassword) {
-    this(certificate, key, authority, keyPassword, NODE_ID);
-  }
-
   /**
    * Creates options for a key without a password.
    *
    * @throws NullPointerException if a path is null
    */
   public TlsOptions(Path certificate, Path key, Path authority) {
-    this(certificate, key, authority, Optional.empty());
+    this(certificate, key, authority, Optional.empty(), NODE_ID);
   }
 
   /** Returns a copy with this source of the password for the key. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class HealthProblemTest {
 
   private static String text(Set<Integer> groups) {
-    return new Health.Problem(new TreeSet<>(groups), "halted").toString();
+    return Health.Problem.of(new TreeSet<>(groups), "halted").toString();
   }
 
   @Test

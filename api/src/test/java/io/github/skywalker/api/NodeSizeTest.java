@@ -4,20 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the list short that a newcomer reads in the Javadoc of {@link Node}. */
 final class NodeSizeTest {
 
   /** Each overload counts, and so does each inherited method. */
-  private final List<Method> current =
-      Stream.of(Node.class.getMethods())
-          .filter(method -> !method.isAnnotationPresent(Deprecated.class))
-          .toList();
+  private final List<Method> current = List.of(Node.class.getMethods());
 
   @Test
-  void atMostTwentyMethodsAreNotDeprecated() {
+  void hasAtMostTwentyMethods() {
     assertTrue(
         current.size() <= 20,
         () ->

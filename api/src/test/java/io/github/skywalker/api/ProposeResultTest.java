@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class ProposeResultTest {
 
   private static ProposeResult executed(@Nullable Object output, boolean isKnown) {
-    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", isKnown);
+    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", isKnown, false);
   }
 
   @Test

@@ -3,18 +3,14 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.CloseableMachine;
-import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupHandle;
-import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
-import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -67,12 +63,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +81,6 @@ import org.slf4j.LoggerFactory;
  * three stages: {@link NodeResources}, {@link NodePeers} and {@link NodeGroups}. {@link
  * NodeShutdown} closes them.
  */
-@SuppressWarnings("deprecation") // LocalReplica calls the methods with the id of a group.
 public final class PaxosNode implements Node {
 
   private static final Logger log = LoggerFactory.getLogger(PaxosNode.class);
@@ -98,15 +91,14 @@ public final class PaxosNode implements Node {
   /** The time to wait for code of the application after an {@code OutOfMemoryError}. */
   private static final Duration OUT_OF_MEMORY_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final Duration LONGEST_READ = Duration.ofDays(1);
-
   private final NodeOptions options;
   private final NodeResources resources;
   private final NodePeers peers;
   private final NodeGroups nodeGroups;
   private final NodeShutdown shutdown;
   private final GroupRegistry groups;
-  private final RemoteControl control;
+  private final LocalControl local;
+  private final ClusterControl control;
   private final RoutedFeeds feeds;
 
   /** Null if the node has only static groups. */
@@ -231,14 +223,14 @@ public final class PaxosNode implements Node {
     this.groups = nodeGroups.registry;
     BackupCalls backups = new BackupCalls(this, resources, peers);
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
-    LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
+    this.local = new LocalControl(this, resources, peers, nodeGroups, managed);
     this.feeds =
         managed != null
             ? managed.requests().feeds()
             : StaticFeeds.of(resources, groups::getUnlessClosed);
     this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, feeds, local::end);
 
-    this.control =
+    RemoteControl remote =
         new RemoteControl(
             this,
             local,
@@ -255,10 +247,11 @@ public final class PaxosNode implements Node {
             peers,
             nodeGroups.balancer,
             resources);
+    this.control = GuardedControl.of(remote, resources.loops().callbacks());
     peers.router.handle(
         (node, boot, message) -> {
           if (managed == null || !backups.received(node, message)) {
-            control.received(node, message);
+            remote.received(node, message);
           }
         },
         MessageCase.CONTROL_REQUEST,
@@ -351,7 +344,7 @@ public final class PaxosNode implements Node {
 
   @Override
   public Optional<LocalReplica> replica(int group) {
-    return groups.get(group) == null ? Optional.empty() : Optional.of(LocalReplica.of(this, group));
+    return groups.get(group) == null ? Optional.empty() : Optional.of(local.replica(group));
   }
 
   @Override
@@ -411,62 +404,12 @@ public final class PaxosNode implements Node {
     return result;
   }
 
-  @Override
-  public boolean hasRoom(int group) {
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().hasRoom(group);
-    }
-    Group found = groups.getUnlessClosed(group);
-    return found == null || found.proposals().hasRoom();
-  }
-
-  @Override
-  public CompletableFuture<Void> awaitRoom(int group) {
-    if (managed != null && managed.requests().isRouted(group)) {
-      return managed.requests().awaitRoom(group);
-    }
-    Group found = groups.getUnlessClosed(group);
-    return found == null ? CompletableFuture.completedFuture(null) : found.proposals().awaitRoom();
-  }
-
   private CompletableFuture<ProposeResult> newFuture(int group) {
     if (managed != null && managed.requests().isRouted(group)) {
       return managed.requests().newFuture(group);
     }
     Group found = groups.get(group);
     return found == null ? new CompletableFuture<>() : found.newFuture();
-  }
-
-  @Override
-  public CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency) {
-    return begin(group, consistency, null, null);
-  }
-
-  @Override
-  public <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Callable<T> function) {
-    return begin(group, consistency, null, function);
-  }
-
-  @Override
-  public <T extends @Nullable Object> CompletableFuture<T> read(
-      int group, ReadConsistency consistency, Duration timeout, Callable<T> function) {
-    if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(LONGEST_READ) > 0) {
-      throw new IllegalArgumentException(
-          "The timeout of a read must be positive, and at most one day; got " + timeout);
-    }
-    return begin(group, consistency, timeout, Objects.requireNonNull(function, "function"));
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> begin(
-      int group,
-      ReadConsistency consistency,
-      @Nullable Duration timeout,
-      @Nullable Callable<T> function) {
-    Group found = groups.getUnlessClosed(group);
-    return found == null
-        ? failed(groups.notOpen(group))
-        : found.reads().begin(consistency, timeout, function);
   }
 
   @Override
@@ -499,37 +442,6 @@ public final class PaxosNode implements Node {
   }
 
   @Override
-  public Membership membership(int group) {
-    return groups.find(group).view().membership();
-  }
-
-  @Override
-  public Cluster cluster(int group) {
-    return peers.directory.cluster(groups.find(group).readOnly());
-  }
-
-  @Override
-  public Optional<Master> master(int group) {
-    return groups.find(group).view().master();
-  }
-
-  @Override
-  public boolean isMaster(int group) {
-    return groups.find(group).status().isMaster();
-  }
-
-  @Override
-  public OptionalLong fencingToken(int group) {
-    Optional<Master> own = groups.find(group).status().ownMastership();
-    return own.isPresent() ? OptionalLong.of(own.get().version()) : OptionalLong.empty();
-  }
-
-  @Override
-  public GroupReport report(int group) {
-    return groups.find(group).readOnly().report();
-  }
-
-  @Override
   public Health health() {
     return nodeGroups.monitors.health.health();
   }
@@ -546,7 +458,7 @@ public final class PaxosNode implements Node {
 
   @Override
   public ClusterControl control() {
-    return GuardedControl.of(control, resources.loops().callbacks());
+    return control;
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

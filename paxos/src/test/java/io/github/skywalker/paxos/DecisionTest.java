@@ -307,7 +307,7 @@ final class DecisionTest {
               .mapToObj(
                   place ->
                       new ManagedRestore.Host(
-                          Address.parse(lab.cluster.address(place)), "zone-" + place))
+                          Address.parse(lab.cluster.address(place)), "zone-" + place, false))
               .toList();
       ManagedRestore restore = ManagedRestore.of(backup, hosts);
       for (int place = 0; place < 3; place++) {

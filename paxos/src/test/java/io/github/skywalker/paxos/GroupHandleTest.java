@@ -47,7 +47,6 @@ final class GroupHandleTest {
     return cluster.startFirst(4);
   }
 
-  @SuppressWarnings("deprecation") // proposeUntilKnown must keep working.
   private static void use(Function<String, GroupHandle> groups, String name) {
     GroupHandle group = groups.apply(name);
     assertEquals(name, group.name());
@@ -59,8 +58,7 @@ final class GroupHandleTest {
         Stream.of("a", "b", "c").map(value -> group.propose(bytes(value))).toList();
     assertEquals(
         List.of("1", "2", "3"), results.stream().map(each -> text(each.join().output())).toList());
-    assertEquals(
-        "4", text(group.proposeUntilKnown(bytes("d"), ProposeOptions.DEFAULT).join().output()));
+    assertEquals("4", text(group.propose(bytes("d"), ProposeOptions.DEFAULT).join().output()));
     CompletableFuture<ProposeResult> called = new CompletableFuture<>();
     group.propose(bytes("e"), called::complete);
     assertEquals("5", text(VirtualBed.current().awaitable(called).join().output()));

@@ -5,6 +5,7 @@ import static io.github.skywalker.paxos.ReleasedNodes.text;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The library of this class's loader. It may use only members that the last release has too. */
-@SuppressWarnings("deprecation") // It also runs with earlier releases.
 public final class LibraryAdapter implements AnyLibrary {
 
   @Override
@@ -138,10 +138,10 @@ public final class LibraryAdapter implements AnyLibrary {
 
     @Override
     public boolean leadCatalog() {
-      if (!node.isMaster(Catalog.GROUP)) {
+      if (!LocalReplica.of(node, Catalog.GROUP).isMaster()) {
         node.control().moveMaster(Catalog.GROUP, node.self().nodeId()).join();
       }
-      return node.isMaster(Catalog.GROUP);
+      return LocalReplica.of(node, Catalog.GROUP).isMaster();
     }
 
     @Override

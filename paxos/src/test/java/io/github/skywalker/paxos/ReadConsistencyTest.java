@@ -53,12 +53,10 @@ class ReadConsistencyTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // MAJORITY must keep working.
   void onlyALeaseReadIsAnsweredWithoutAMajority() throws Exception {
     try (TestCluster cluster = cluster().startFounders()) {
       int master = cluster.master();
       assertTrue(asksOtherMembers(cluster, master, ReadConsistency.LINEARIZABLE));
-      assertTrue(asksOtherMembers(cluster, master, ReadConsistency.MAJORITY));
       assertFalse(asksOtherMembers(cluster, master, ReadConsistency.LEASE));
     }
   }

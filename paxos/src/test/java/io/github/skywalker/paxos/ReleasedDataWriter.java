@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -52,7 +54,6 @@ import java.util.stream.Stream;
  *   <li>{@link #DAMAGED} had a damaged record on node 3. It may contain a vote that counts.
  * </ul>
  */
-@SuppressWarnings("deprecation") // It is also compiled against the releases.
 final class ReleasedDataWriter {
 
   static final int LOG = 0;
@@ -243,17 +244,20 @@ final class ReleasedDataWriter {
   private void catchUp(int group) throws Exception {
     for (Node node : nodes.values()) {
       if (node.groups().contains(group)) {
-        node.readBarrier(group, ReadConsistency.LINEARIZABLE).get(30, TimeUnit.SECONDS);
+        LocalReplica.of(node, group)
+            .readBarrier(ReadConsistency.LINEARIZABLE)
+            .get(30, TimeUnit.SECONDS);
       }
     }
   }
 
   private void removeNode3() throws Exception {
     for (int group : List.of(CHANGED, REMOVED)) {
-      long version = nodes.get(1).membership(group).version();
-      ProposeResult changed =
+      long version = LocalReplica.of(nodes.get(1), group).membership().version();
+      ControlResult changed =
           nodes
               .get(1)
+              .control()
               .changeMembership(group, version, List.of(new MembershipChange.Remove(3)))
               .get(30, TimeUnit.SECONDS);
       require(changed.status() == Status.OK, changed.toString());
@@ -262,7 +266,7 @@ final class ReleasedDataWriter {
     boolean removed = false;
     while (!removed) {
       try {
-        nodes.get(3).removeGroup(REMOVED).get(30, TimeUnit.SECONDS);
+        nodes.get(3).control().local().removeGroup(REMOVED).get(30, TimeUnit.SECONDS);
         removed = true;
       } catch (ExecutionException refused) {
         if (((NodeException) refused.getCause()).status() != Status.NOT_CAUGHT_UP) {
@@ -280,10 +284,13 @@ final class ReleasedDataWriter {
    * would also show that the value was chosen.
    */
   private void damageNode3() throws Exception {
-    if (nodes.get(3).isMaster(DAMAGED)) {
-      nodes.get(3).retireMaster(DAMAGED).get(30, TimeUnit.SECONDS);
+    if (LocalReplica.of(nodes.get(3), DAMAGED).isMaster()) {
+      nodes.get(3).control().local().retireMaster(DAMAGED).get(30, TimeUnit.SECONDS);
     }
-    await(() -> nodes.get(1).isMaster(DAMAGED) || nodes.get(2).isMaster(DAMAGED));
+    await(
+        () ->
+            LocalReplica.of(nodes.get(1), DAMAGED).isMaster()
+                || LocalReplica.of(nodes.get(2), DAMAGED).isMaster());
     Map<Integer, Integer> valuesBehind = Map.of(RELEARNED, 10, DAMAGED, 1);
     for (int group : List.of(RELEARNED, DAMAGED)) {
       String value = "the value of group " + group + " that is damaged on node 3";
@@ -296,10 +303,19 @@ final class ReleasedDataWriter {
       flipBit("the value of group " + group + " that is damaged on node 3");
     }
     start(3);
-    await(() -> nodes.get(3).report(DAMAGED).phase() == GroupReport.Phase.LEARNING);
-    await(() -> nodes.get(3).report(RELEARNED).phase() != GroupReport.Phase.LEARNING);
-    require(nodes.get(3).report(DAMAGED).haltReason().isPresent(), "group 5 is to learn for good");
-    require(nodes.get(3).report(RELEARNED).haltReason().isEmpty(), "group 4 is to vote again");
+    await(
+        () ->
+            LocalReplica.of(nodes.get(3), DAMAGED).report().phase() == GroupReport.Phase.LEARNING);
+    await(
+        () ->
+            LocalReplica.of(nodes.get(3), RELEARNED).report().phase()
+                != GroupReport.Phase.LEARNING);
+    require(
+        LocalReplica.of(nodes.get(3), DAMAGED).report().haltReason().isPresent(),
+        "group 5 is to learn for good");
+    require(
+        LocalReplica.of(nodes.get(3), RELEARNED).report().haltReason().isEmpty(),
+        "group 4 is to vote again");
   }
 
   private void flipBit(String value) throws IOException {
@@ -326,12 +342,14 @@ final class ReleasedDataWriter {
     starts.forEach((id, count) -> facts.setProperty("starts." + id, count.toString()));
     members.forEach((id, member) -> facts.setProperty("member." + id, member.toString()));
     for (Map.Entry<Integer, Node> node : nodes.entrySet()) {
-      long instance = node.getValue().checkpoint(CLEANED).get(30, TimeUnit.SECONDS);
+      long instance =
+          node.getValue().control().local().checkpoint(CLEANED).get(30, TimeUnit.SECONDS);
       facts.setProperty("checkpoint." + node.getKey(), Long.toString(instance));
     }
     proposals.forEach((id, each) -> facts.setProperty("origin." + id, each.lastEntry().toString()));
     for (int group = 0; group < GROUPS; group++) {
-      facts.setProperty("membership." + group, text(nodes.get(1).membership(group)));
+      facts.setProperty(
+          "membership." + group, text(LocalReplica.of(nodes.get(1), group).membership()));
       List<String> values = histories.get(List.of(1, group)).values;
       Files.write(directory.resolve("values-" + group + ".txt"), values);
       for (int id = 2; id <= NODES; id++) {

@@ -6,6 +6,7 @@ import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -43,7 +44,6 @@ import java.util.stream.Stream;
  * leaves once between the rounds, which is in the checkpoint of the first node. The last entries of
  * the log have the orderly stop of the third node.
  */
-@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedManagedWriter {
 
   static final int NODES = 4;
@@ -190,7 +190,7 @@ final class ReleasedManagedWriter {
   private void stop(int place) {
     nodes.remove(place).close();
     await(() -> catalog().layout().nodes().stream().filter(Layout.Host::isUp).count() < NODES);
-    nodes.get(0).readBarrier(Catalog.GROUP, ReadConsistency.LINEARIZABLE).join();
+    LocalReplica.of(nodes.get(0), Catalog.GROUP).readBarrier(ReadConsistency.LINEARIZABLE).join();
   }
 
   private Catalog catalog() {

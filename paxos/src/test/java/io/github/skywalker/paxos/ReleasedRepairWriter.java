@@ -6,6 +6,7 @@ import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -32,7 +33,6 @@ import java.util.stream.Stream;
  * <p>Each value has a request id. The first half of them is in the checkpoints, and the second half
  * only in the logs.
  */
-@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedRepairWriter {
 
   static final String TYPE = "compared";
@@ -163,7 +163,7 @@ final class ReleasedRepairWriter {
     write(group, 1, VALUES / 2);
     for (Node node : nodes) {
       await(() -> node.groups().contains(id));
-      node.readBarrier(id, ReadConsistency.LINEARIZABLE).join();
+      LocalReplica.of(node, id).readBarrier(ReadConsistency.LINEARIZABLE).join();
       node.control().local().checkpoint(id).join();
     }
     return data(FAULTY).resolve("groups/" + id);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.coordination.Protocol.Owner;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -49,7 +50,19 @@ class CoordinationMachineTest {
 
   private byte[] execute(CoordinationMachine target, byte[] command) {
     wakeUp(target);
-    return target.execute(new Execution(1, 1, 1, ByteBuffer.wrap(command), time, 0, isDiskFull));
+    return target.execute(
+        new Execution(
+            1,
+            1,
+            1,
+            ByteBuffer.wrap(command),
+            time,
+            0,
+            isDiskFull,
+            Effects.NONE,
+            Optional.empty(),
+            Optional.empty(),
+            Validity.UNCHECKED));
   }
 
   private ByteBuffer execute(Bytes command) {

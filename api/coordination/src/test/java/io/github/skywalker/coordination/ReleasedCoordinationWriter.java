@@ -1,6 +1,7 @@
 package io.github.skywalker.coordination;
 
 import io.github.skywalker.api.GroupHandle;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.paxos.PaxosNode;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
  * Writes the input of {@link ReleasedCoordinationTest}: three nodes that stop while processes hold
  * locks, lead elections and have keys. {@code .ci/released-data} runs it with a released version.
  */
-@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class ReleasedCoordinationWriter {
 
   static final String GROUP = "jobs";
@@ -70,7 +70,7 @@ final class ReleasedCoordinationWriter {
     write("checkpoint", group, first, second);
     for (Node node : nodes) {
       ReleasedNodes.await(() -> node.groups().contains(id));
-      node.readBarrier(id, ReadConsistency.LINEARIZABLE).join();
+      LocalReplica.of(node, id).readBarrier(ReadConsistency.LINEARIZABLE).join();
       node.control().local().checkpoint(id).join();
     }
     write("log", group, second, first);

@@ -67,15 +67,6 @@ public final class RemoteGroup implements GroupHandle {
     return routed.propose(value);
   }
 
-  /**
-   * @deprecated Use {@link #propose(byte[], ProposeOptions)}, which does the same.
-   */
-  @Deprecated
-  @Override
-  public CompletableFuture<ProposeResult> proposeUntilKnown(byte[] value, ProposeOptions options) {
-    return routed.propose(value, options);
-  }
-
   @Override
   public CompletableFuture<ProposeResult> call(byte[] value, ProposeOptions options) {
     return routed.call(value, options);

@@ -3,6 +3,7 @@ package io.github.skywalker.network.feed;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.proto.ConsumerChange;
@@ -28,7 +29,7 @@ public interface FeedCalls {
                 group,
                 call.build().toByteArray(),
                 call.hasQuery()
-                    ? ReadConsistency.valueOf(call.getQuery().getConsistency())
+                    ? CallRequest.consistencyOf(call.getQuery().getConsistency())
                     : ReadConsistency.LINEARIZABLE,
                 timeout)
             .thenApply(FeedCalls::parse);

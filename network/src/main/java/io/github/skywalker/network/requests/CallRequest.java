@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.List;
@@ -107,5 +108,20 @@ public record CallRequest(
         .setZone(zone)
         .setConsistency(consistency)
         .build();
+  }
+
+  /**
+   * Reads the consistency of a query. A program of version 0.8.0 can send {@code MAJORITY}, which
+   * means {@code LINEARIZABLE}.
+   *
+   * @throws IllegalArgumentException if the name is unknown
+   */
+  public static ReadConsistency consistencyOf(String name) {
+    return switch (name) {
+      case "LINEARIZABLE", "MAJORITY" -> ReadConsistency.LINEARIZABLE;
+      case "LOCAL" -> ReadConsistency.LOCAL;
+      case "LEASE" -> ReadConsistency.LEASE;
+      default -> throw new IllegalArgumentException("the consistency of the query is unknown");
+    };
   }
 }

@@ -22,11 +22,17 @@ public final class HeldOutputs {
     }
     try {
       return new ProposeResult(
-          result.status(), result.instance(), held.read(), result.master(), result.detail());
+          result.status(),
+          result.instance(),
+          held.read(),
+          result.master(),
+          result.detail(),
+          result.status() == Status.OK,
+          false);
     } catch (IOException lost) {
       String why = "the output is lost: " + ExceptionText.rawMessage(lost);
       return new ProposeResult(
-          result.status(), result.instance(), null, result.master(), why, false);
+          result.status(), result.instance(), null, result.master(), why, false, false);
     } finally {
       held.release();
     }

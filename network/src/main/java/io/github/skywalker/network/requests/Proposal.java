@@ -170,7 +170,8 @@ final class Proposal implements Runnable {
 
     return switch (reply.kind()) {
       case DONE ->
-          new ProposeResult(Status.OK, reply.number(), output, Optional.empty(), reply.detail());
+          new ProposeResult(
+              Status.OK, reply.number(), output, Optional.empty(), reply.detail(), true, false);
       case OUTPUT_LOST -> withoutOutput(reply.number());
       case CANCELLED -> ifCancelled != null ? ifCancelled : cancelledByGroup(reply);
       case FORGOTTEN ->
@@ -210,6 +211,7 @@ final class Proposal implements Runnable {
         null,
         Optional.empty(),
         "the output is no longer stored, is too large, or is not a byte[]",
+        false,
         false);
   }
 

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 /** The decisions of a call after each result of an attempt. Rule E19. */
 class CallTest {
   private static final ProposeResult DONE =
-      new ProposeResult(Status.OK, 7, new byte[1], Optional.empty(), "");
+      new ProposeResult(Status.OK, 7, new byte[1], Optional.empty(), "", true, false);
   private static final ProposeResult WITHOUT_OUTPUT =
-      new ProposeResult(Status.OK, 7, null, Optional.empty(), "", false);
+      new ProposeResult(Status.OK, 7, null, Optional.empty(), "", false, false);
 
   private record Attempt(ProposeOptions options, ProposeCallback callback) {}
 

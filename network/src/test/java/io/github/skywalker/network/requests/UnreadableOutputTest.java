@@ -62,7 +62,7 @@ final class UnreadableOutputTest {
   @Test
   void aLocalProposalIsStillReportedAsExecuted() {
     ProposeResult result =
-        HeldOutputs.read(new ProposeResult(Status.OK, 7, lost, Optional.empty(), ""));
+        HeldOutputs.read(new ProposeResult(Status.OK, 7, lost, Optional.empty(), "", true, false));
     assertEquals(Status.OK, result.status());
     assertEquals(7, result.instance());
     assertNull(result.output());

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -56,45 +55,6 @@ public record SkywalkerProperties(
     @DefaultValue CoordinationProperties coordination,
     @Nullable Tls tls,
     @DefaultValue Admin admin) {
-
-  /** Creates the properties, as Spring does. */
-  @ConstructorBinding
-  public SkywalkerProperties {}
-
-  /** Creates the properties of a process that is not ephemeral. */
-  public SkywalkerProperties(
-      @Nullable List<String> join,
-      boolean client,
-      @Nullable String address,
-      @Nullable String listen,
-      @Nullable Path dataDirectory,
-      @Nullable String clusterName,
-      @Nullable String zone,
-      boolean mayFound,
-      int maxClients,
-      @Nullable Integer replicas,
-      Map<String, String> groups,
-      CoordinationProperties coordination,
-      @Nullable Tls tls,
-      Admin admin) {
-    this(
-        join,
-        client,
-        false,
-        address,
-        listen,
-        dataDirectory,
-        clusterName,
-        zone,
-        mayFound,
-        maxClients,
-        replicas,
-        groups,
-        coordination,
-        tls,
-        admin);
-  }
-
   /**
    * The properties below {@code skywalker.coordination}.
    *
@@ -133,15 +93,5 @@ public record SkywalkerProperties(
    *     proxy. Default: only IP addresses, {@code localhost} and the host of the node.
    */
   public record Admin(
-      @Nullable String address, @Nullable Path tokenFile, @Nullable List<String> hostNames) {
-
-    /** Creates the properties, as Spring does. */
-    @ConstructorBinding
-    public Admin {}
-
-    /** Creates the properties of a port without further names. */
-    public Admin(@Nullable String address, @Nullable Path tokenFile) {
-      this(address, tokenFile, null);
-    }
-  }
+      @Nullable String address, @Nullable Path tokenFile, @Nullable List<String> hostNames) {}
 }

@@ -76,23 +76,6 @@ public record BackupManifest(
     omittedGroups = Collections.unmodifiableSortedSet(new TreeSet<>(omittedGroups));
   }
 
-  /** Creates the manifest of the backup of a static cluster. */
-  public BackupManifest(
-      String id,
-      String clusterName,
-      Instant began,
-      Instant ended,
-      List<Group> groups,
-      SortedSet<Integer> omittedGroups) {
-    this(id, clusterName, began, ended, groups, omittedGroups, false);
-  }
-
-  /** Creates the manifest of a backup that omits no group. */
-  public BackupManifest(
-      String id, String clusterName, Instant began, Instant ended, List<Group> groups) {
-    this(id, clusterName, began, ended, groups, Collections.emptySortedSet());
-  }
-
   /** Returns the total size of the state of all groups in bytes. */
   public long totalBytes() {
     return groups.stream().mapToLong(Group::bytes).sum();

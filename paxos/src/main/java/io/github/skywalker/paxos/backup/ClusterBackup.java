@@ -245,7 +245,7 @@ public final class ClusterBackup {
         log.warn(
             "The backup in {} lacks {}.",
             directory,
-            new Health.Problem(
+            Health.Problem.of(
                 manifest.omittedGroups(),
                 "they are open only on other nodes. Back up these nodes, too"));
       }

@@ -75,11 +75,6 @@ public final class ManagedRestore {
    */
   public record Host(Address address, String zone, boolean isWitness) {
 
-    /** Creates a full node. */
-    public Host(Address address, String zone) {
-      this(address, zone, false);
-    }
-
     /**
      * Checks the zone.
      *
@@ -96,7 +91,8 @@ public final class ManagedRestore {
      */
     public static Host parse(String text) {
       String[] parts = text.split("=", 2);
-      return new Host(Address.parse(parts[0]), parts.length == 1 ? "default" : parts[1].strip());
+      return new Host(
+          Address.parse(parts[0]), parts.length == 1 ? "default" : parts[1].strip(), false);
     }
 
     /** Returns a witness with this address and zone. */

@@ -173,7 +173,7 @@ public final class ManagedSource implements Closeable {
             new Content(),
             catalog,
             members.stream()
-                .map(each -> new ManagedRestore.Host(Address.of(each), "default"))
+                .map(each -> new ManagedRestore.Host(Address.of(each), "default", false))
                 .toList(),
             CatalogImages.clusterId(input.getBytes(UTF_8)),
             ids)

@@ -171,7 +171,7 @@ public final class LogReaders {
   }
 
   private Health.Problem warning(int node, SortedMap<Integer, Reader> byGroup) {
-    return new Health.Problem(
+    return Health.Problem.of(
         new TreeSet<>(byGroup.keySet()),
         String.format(
             Locale.ROOT,

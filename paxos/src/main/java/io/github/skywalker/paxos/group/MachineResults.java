@@ -143,7 +143,8 @@ final class MachineResults implements ApplyListener {
       case EXECUTE ->
           output instanceof FirstResult first
               ? result(first)
-              : new ProposeResult(Status.OK, instance, output, Optional.empty(), fullDisks());
+              : new ProposeResult(
+                  Status.OK, instance, output, Optional.empty(), fullDisks(), true, false);
       case CANCEL ->
           ProposeResult.of(
               Status.CANCELLED,
@@ -193,7 +194,8 @@ final class MachineResults implements ApplyListener {
         first.output(),
         Optional.empty(),
         "an earlier attempt of the request was executed",
-        first.isOutputKnown());
+        first.isOutputKnown(),
+        false);
   }
 
   @Override
@@ -209,7 +211,7 @@ final class MachineResults implements ApplyListener {
     String why = "this node has loaded a checkpoint that contains the proposal";
     return caller.hasRequestId() // The machines may have refused the request: Rule E9.
         ? ProposeResult.of(Status.TIMEOUT, why + ". Send the request again to get its result")
-        : new ProposeResult(Status.OK, 0, null, Optional.empty(), why, false);
+        : new ProposeResult(Status.OK, 0, null, Optional.empty(), why, false, false);
   }
 
   @Override

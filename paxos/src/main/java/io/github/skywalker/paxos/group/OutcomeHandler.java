@@ -191,7 +191,9 @@ final class OutcomeHandler implements Outcome.Handler {
             outcome.instance(),
             null,
             parts.view().master().map(Master::member),
-            outcome.detail());
+            outcome.detail(),
+            outcome.status() == Status.OK,
+            false);
     Executor executor = outcome.caller() instanceof LibraryCallback ? loop : callbacks;
     executor.execute(() -> outcome.caller().done(result));
   }

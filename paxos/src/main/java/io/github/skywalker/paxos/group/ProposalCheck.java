@@ -497,7 +497,8 @@ public final class ProposalCheck {
   /* The refusals. */
 
   private static ProposeResult refused(Status status, Optional<Master> master, String why) {
-    return new ProposeResult(status, 0, null, master.map(Master::member), why);
+    return new ProposeResult(
+        status, 0, null, master.map(Master::member), why, status == Status.OK, false);
   }
 
   private ProposeResult notMember(GroupView now) {

@@ -218,7 +218,7 @@ public final class NodeMonitors {
             : ", because it may have lost votes or promises. Replace the node before its disk is"
                 + " full";
     return List.of(
-        new Health.Problem(
+        Health.Problem.of(
             new TreeSet<>(log.damage().keySet()),
             "the log is damaged, and frees no space" + remedy));
   }

@@ -67,7 +67,7 @@ final class OutrunCopies {
 
   private Health.Problem warning(Receiver receiver, Copy copy) {
     double seconds = copy.nanos() / 1e9;
-    return new Health.Problem(
+    return Health.Problem.of(
         new TreeSet<>(Set.of(receiver.group)),
         String.format(
             Locale.ROOT,

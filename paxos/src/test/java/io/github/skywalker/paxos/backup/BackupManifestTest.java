@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +21,8 @@ final class BackupManifestTest {
   private static final Path FILE = Path.of(BackupManifest.FILE);
 
   private static BackupManifest of(String clusterName) {
-    return new BackupManifest("1f", clusterName, Instant.EPOCH, Instant.EPOCH, List.of());
+    return new BackupManifest(
+        "1f", clusterName, Instant.EPOCH, Instant.EPOCH, List.of(), new TreeSet<>(), false);
   }
 
   @Test

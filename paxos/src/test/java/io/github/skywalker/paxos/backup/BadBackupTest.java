@@ -57,7 +57,8 @@ final class BadBackupTest {
   private void writeManifest(int checksum) throws IOException {
     Instant time = Instant.EPOCH;
     BackupManifest.Group group = new BackupManifest.Group(0, 5, time, 1, 7, checksum);
-    BackupManifest content = new BackupManifest("ab", "former", time, time, List.of(group));
+    BackupManifest content =
+        new BackupManifest("ab", "former", time, time, List.of(group), new TreeSet<>(), false);
     DurableFiles.write(new FileDisk(), backup.resolve(BackupManifest.FILE), content.encode());
   }
 

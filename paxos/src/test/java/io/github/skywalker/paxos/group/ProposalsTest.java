@@ -124,7 +124,8 @@ final class ProposalsTest {
     }
 
     void answer(Object output, Caller... callers) {
-      ProposeResult result = new ProposeResult(Status.OK, 1, output, Optional.empty(), "");
+      ProposeResult result =
+          new ProposeResult(Status.OK, 1, output, Optional.empty(), "", true, false);
       proposals.answerAll(
           Stream.of(callers).map(caller -> new Proposals.Answer(caller, result)).toList());
     }

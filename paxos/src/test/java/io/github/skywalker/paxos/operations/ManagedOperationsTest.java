@@ -26,7 +26,14 @@ class ManagedOperationsTest {
 
   private static Layout.Host host(int id, String name, Layout.State state, int replicas) {
     return new Layout.Host(
-        new Member(id, name, 7001), "a", state, state != Layout.State.LOST, replicas);
+        new Member(id, name, 7001),
+        "a",
+        state,
+        state != Layout.State.LOST,
+        replicas,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   private static Catalog catalog(Layout layout) {
@@ -43,6 +50,7 @@ class ManagedOperationsTest {
                     host(1, "db1", Layout.State.LOST, 1), host(2, "db1", Layout.State.ACTIVE, 0)),
                 List.of(),
                 false,
+                List.of(),
                 List.of()));
     IntFunction<CompletableFuture<Void>> call = id -> CompletableFuture.completedFuture(null);
 
@@ -63,12 +71,17 @@ class ManagedOperationsTest {
             1,
             List.of(new Layout.Replica(1, false, 0)),
             0,
+            Optional.empty(),
+            0,
+            false,
             Optional.empty());
     List<Layout.Host> hosts =
         List.of(host(1, "db1", Layout.State.DRAINING, 1), host(2, "db2", Layout.State.ACTIVE, 0));
 
     Row draining =
-        new LayoutRows(new Layout("c", hosts, List.of(group), false, List.of())).nodes().get(0);
+        new LayoutRows(new Layout("c", hosts, List.of(group), false, List.of(), List.of()))
+            .nodes()
+            .get(0);
 
     assertEquals("false", draining.text("stuck"));
     assertEquals("the groups of 1 of the replicas have no majority", draining.text("obstacle"));
@@ -77,7 +90,9 @@ class ManagedOperationsTest {
   @Test
   void aNodeThatHasNotJoinedGivesTheReason() {
     Catalog catalog =
-        catalog(new Layout("", List.of(), List.of(), false, List.of("db2:7001 does not answer")));
+        catalog(
+            new Layout(
+                "", List.of(), List.of(), false, List.of("db2:7001 does not answer"), List.of()));
     Node node = node(new TreeSet<>(), catalog);
 
     CompletableFuture<List<Row>> rows =
@@ -90,7 +105,8 @@ class ManagedOperationsTest {
   @Test
   void aGroupThatLeavesTheNodeDuringAReportIsLeftOut() {
     SortedSet<Integer> open = new TreeSet<>(List.of(1, 2, 3));
-    Node node = node(open, catalog(new Layout("c", List.of(), List.of(), false, List.of())));
+    Node node =
+        node(open, catalog(new Layout("c", List.of(), List.of(), false, List.of(), List.of())));
 
     assertEquals(
         List.of(1, 3),

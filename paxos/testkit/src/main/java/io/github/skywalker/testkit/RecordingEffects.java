@@ -4,6 +4,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.Validity;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +58,17 @@ public final class RecordingEffects implements Effects {
   private Execution next(byte[] command, Optional<String> sender, Optional<MessageReply> reply) {
     ByteBuffer value = ByteBuffer.wrap(command.clone()).asReadOnlyBuffer();
     return new Execution(
-        0, ++instance, 1, value, Instant.EPOCH, version, false, this, sender, reply);
+        0,
+        ++instance,
+        1,
+        value,
+        Instant.EPOCH,
+        version,
+        false,
+        this,
+        sender,
+        reply,
+        Validity.UNCHECKED);
   }
 
   /** Sets whether {@link #send} refuses all messages. Default: false. */

@@ -34,44 +34,4 @@ public record SimulationReport(
     long events,
     long messages,
     long refused,
-    long wakeUps) {
-
-  /** Creates the report of a run without refusals and wake-ups. */
-  public SimulationReport(
-      long seed,
-      long executions,
-      long checkpointsLoaded,
-      List<String> unchecked,
-      List<String> trace,
-      long queries,
-      long moves,
-      long rollbacks,
-      long newCommands,
-      long events,
-      long messages) {
-    this(
-        seed,
-        executions,
-        checkpointsLoaded,
-        unchecked,
-        trace,
-        queries,
-        moves,
-        rollbacks,
-        newCommands,
-        events,
-        messages,
-        0,
-        0);
-  }
-
-  /** Creates the report of a run without queries, moves, a feed and a new release. */
-  public SimulationReport(
-      long seed,
-      long executions,
-      long checkpointsLoaded,
-      List<String> unchecked,
-      List<String> trace) {
-    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0, 0, 0, 0, 0);
-  }
-}
+    long wakeUps) {}

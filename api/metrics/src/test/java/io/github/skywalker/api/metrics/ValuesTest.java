@@ -83,12 +83,33 @@ final class ValuesTest {
 
   /** Returns a layout with three groups that lack replicas, of which two move. */
   private static Layout layout() {
-    Layout.Group resting = new Layout.Group(1, "a", "t", 1, List.of(), 0, Optional.empty());
+    Layout.Group resting =
+        new Layout.Group(
+            1, "a", "t", 1, List.of(), 0, Optional.empty(), 0, false, Optional.empty());
     Layout.Group moving =
-        new Layout.Group(2, "b", "t", 1, List.of(), 0, Optional.of(new Layout.Move(0, 7, 0, 0)));
+        new Layout.Group(
+            2,
+            "b",
+            "t",
+            1,
+            List.of(),
+            0,
+            Optional.of(new Layout.Move(0, 7, 0, 0)),
+            0,
+            false,
+            Optional.empty());
     Layout.Group complete =
         new Layout.Group(
-            3, "c", "t", 1, List.of(new Layout.Replica(7, true, 0)), 7, Optional.empty());
+            3,
+            "c",
+            "t",
+            1,
+            List.of(new Layout.Replica(7, true, 0)),
+            7,
+            Optional.empty(),
+            0,
+            false,
+            Optional.empty());
     return new Layout(
         "",
         List.of(
@@ -96,12 +117,20 @@ final class ValuesTest {
             host(7, new Layout.Volume(73, 72, 71, false))),
         List.of(resting, moving, moving, complete),
         false,
+        List.of(),
         List.of());
   }
 
   private static Layout.Host host(int id, Layout.Volume volume) {
     return new Layout.Host(
-        new Member(id, "127.0.0.1", id), "a", Layout.State.ACTIVE, true, 1, Optional.of(volume));
+        new Member(id, "127.0.0.1", id),
+        "a",
+        Layout.State.ACTIVE,
+        true,
+        1,
+        Optional.of(volume),
+        false,
+        Optional.empty());
   }
 
   private static <T> T returning(Class<T> type, Object result) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.CommandCheck;
 import io.github.skywalker.api.Execution;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,8 @@ class CodecThreadsTest {
             Thread.onSpinWait();
           }
         };
-    byte[] output = machine.execute(new Execution(0, 1, 1, ByteBuffer.wrap(codec.encode("now"))));
+    byte[] output =
+        machine.execute(Execution.of(0, 1, 1, ByteBuffer.wrap(codec.encode("now")), Instant.EPOCH));
     assertEquals("now", codecs.result(output));
     assertTrue(checked.get());
   }

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.MessageReply.Outcome;
 import io.github.skywalker.api.Status.Fate;
+import io.github.skywalker.api.Validity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -63,7 +64,8 @@ class MessageRepliesTest {
             false,
             Effects.NONE,
             Optional.of("south"),
-            Optional.empty()));
+            Optional.empty(),
+            Validity.UNCHECKED));
   }
 
   @Test

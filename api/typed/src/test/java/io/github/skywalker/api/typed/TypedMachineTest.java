@@ -19,6 +19,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,7 @@ class TypedMachineTest {
   private Counter counter = new Counter(CODECS);
 
   private long propose(byte[] value) throws Exception {
-    byte[] output = counter.execute(new Execution(0, 1, 1, ByteBuffer.wrap(value)));
+    byte[] output = counter.execute(Execution.of(0, 1, 1, ByteBuffer.wrap(value), Instant.EPOCH));
     return CODECS.result(executed(output, true)).getValue();
   }
 
@@ -76,7 +77,7 @@ class TypedMachineTest {
   }
 
   private static ProposeResult executed(Object output, boolean isKnown) {
-    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", isKnown);
+    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", isKnown, false);
   }
 
   private static String refusal(Executable call) {
@@ -172,7 +173,8 @@ class TypedMachineTest {
   void eachRefusalKeepsItsReasonAndHasTheRemarkOfTheNodeInAField() {
     for (String reason : List.of(RefusedException.DISKS_ARE_FULL, "no room for this order")) {
       byte[] output = CODECS.encodeRefusal(new RefusedException(reason));
-      ProposeResult result = new ProposeResult(Status.OK, 1, output, Optional.empty(), "log 5 MiB");
+      ProposeResult result =
+          new ProposeResult(Status.OK, 1, output, Optional.empty(), "log 5 MiB", true, false);
 
       RefusedException refusal = assertThrows(RefusedException.class, () -> CODECS.result(result));
 

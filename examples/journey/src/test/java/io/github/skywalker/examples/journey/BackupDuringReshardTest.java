@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.reflect.Reflection;
+import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.journey.client.Answer;
@@ -227,13 +229,23 @@ class BackupDuringReshardTest {
             .lease(given.lease());
     given.groups().forEach(options::group);
     Node node = PaxosNode.start(options.build());
+    return holdingMoves(Node.class, node);
+  }
+
+  /** Passes all calls on. While the move is held, the node seems to lead no group. */
+  private <T> T holdingMoves(Class<T> type, Object target) {
     return Reflection.newProxy(
-        Node.class,
+        type,
         (proxy, method, arguments) -> {
+          if (isMoveHeld && method.getName().equals("isMaster")) {
+            return false;
+          }
           try {
-            return isMoveHeld && method.getName().equals("isMaster")
-                ? false
-                : method.invoke(node, arguments);
+            Object result = method.invoke(target, arguments);
+            Class<?> returned = method.getReturnType();
+            return returned == ClusterControl.class || returned == LocalReplica.class
+                ? holdingMoves(returned, result)
+                : result;
           } catch (InvocationTargetException failure) {
             throw failure.getCause();
           }

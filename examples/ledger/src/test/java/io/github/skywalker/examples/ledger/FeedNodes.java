@@ -9,6 +9,7 @@ import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
  * Managed nodes with one group, whose machine has a feed and stores its state in RocksDB. This
  * class also runs with the jar of version 0.4.0, so it uses only the API of that version.
  */
-@SuppressWarnings("deprecation") // It also runs with earlier releases.
 final class FeedNodes implements AutoCloseable {
   static final String GROUP = "tenant";
   static final String CONSUMER = "search";
@@ -157,13 +157,13 @@ final class FeedNodes implements AutoCloseable {
   Optional<GroupReport> report(int node) {
     return group(node)
         .filter(group -> node(node).groups().contains(group.id()))
-        .map(group -> node(node).report(group.id()));
+        .map(group -> LocalReplica.of(node(node), group.id()).report());
   }
 
   /** Returns the count of the replica on a node, after all acknowledged commands. */
   int count(int node) throws Exception {
     int id = group(node).orElseThrow().id();
-    node(node).readBarrier(id, ReadConsistency.LINEARIZABLE).get();
+    LocalReplica.of(node(node), id).readBarrier(ReadConsistency.LINEARIZABLE).get();
     byte[] answer = node(node).query(id, CODECS.query(""), ReadConsistency.LOCAL).get();
     return Integer.parseInt(CODECS.result(answer));
   }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +46,18 @@ final class LedgerTest {
     ByteBuffer value = ByteBuffer.wrap(command.getBytes(UTF_8));
     return new String(
         executing.execute(
-            new Execution(0, executing.executedUpTo() + 1, 1, value, Instant.EPOCH, version)),
+            new Execution(
+                0,
+                executing.executedUpTo() + 1,
+                1,
+                value,
+                Instant.EPOCH,
+                version,
+                false,
+                Effects.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Validity.UNCHECKED)),
         UTF_8);
   }
 

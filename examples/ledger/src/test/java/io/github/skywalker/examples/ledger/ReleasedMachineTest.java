@@ -8,6 +8,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.util.Releases;
@@ -147,7 +148,8 @@ final class ReleasedMachineTest {
                 false,
                 effects,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                Validity.UNCHECKED));
     lines.add(new String((byte[]) reply, ISO_8859_1));
     return lines;
   }

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.MessageReply.Outcome;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -70,7 +71,8 @@ final class TenantTransferTest {
             isDiskFull,
             new Recorder(),
             sender,
-            reply);
+            reply,
+            Validity.UNCHECKED);
     return new String(ledger.execute(execution), UTF_8);
   }
 

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.api.records.Command;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.examples.queue.Request.Acknowledge;
@@ -33,7 +35,21 @@ final class JobsTest {
 
   private <R> R call(Command<R> command) throws Exception {
     ByteBuffer bytes = ByteBuffer.wrap(SERVICE.codecs().command(command));
-    return SERVICE.resultOf(command, jobs.execute(new Execution(1, 1, 1, bytes, now, version)));
+    return SERVICE.resultOf(
+        command,
+        jobs.execute(
+            new Execution(
+                1,
+                1,
+                1,
+                bytes,
+                now,
+                version,
+                false,
+                Effects.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Validity.UNCHECKED)));
   }
 
   private void enqueue(String id, long delayMillis, int priority) throws Exception {

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +79,9 @@ final class ForeignDatabaseTest {
       machine.claimStoredState(owner);
       if (!command.isEmpty()) {
         long instance = machine.executedUpTo() + 1;
-        machine.execute(new Execution(owner.group(), instance, 1, ByteBuffer.wrap(bytes(command))));
+        machine.execute(
+            Execution.of(
+                owner.group(), instance, 1, ByteBuffer.wrap(bytes(command)), Instant.EPOCH));
       }
       return CODECS.result(machine.query(new byte[0]));
     } finally {

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +83,17 @@ class MachineReplacementTest {
     void add(String key, int version) throws Exception {
       execute(
           new Execution(
-              0, executedUpTo() + 1, 1, ByteBuffer.wrap(bytes(key)), Instant.EPOCH, version));
+              0,
+              executedUpTo() + 1,
+              1,
+              ByteBuffer.wrap(bytes(key)),
+              Instant.EPOCH,
+              version,
+              false,
+              Effects.NONE,
+              Optional.empty(),
+              Optional.empty(),
+              Validity.UNCHECKED));
     }
 
     Checkpoint.Snapshot capture() throws IOException {

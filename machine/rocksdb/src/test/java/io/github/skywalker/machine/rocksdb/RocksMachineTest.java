@@ -13,9 +13,11 @@ import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.DamagedStateException;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedExecution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.api.typed.RefusedException;
@@ -31,6 +33,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
@@ -78,7 +81,18 @@ class RocksMachineTest {
       for (int i = 0; i < commands.size(); i++) {
         ByteBuffer value = ByteBuffer.wrap(CODECS.command(Integer.toString(i)));
         executions.add(
-            new Execution(0, executedUpTo() + 1, 1, value, Instant.EPOCH, 0, isDiskFull));
+            new Execution(
+                0,
+                executedUpTo() + 1,
+                1,
+                value,
+                Instant.EPOCH,
+                0,
+                isDiskFull,
+                Effects.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Validity.UNCHECKED));
       }
       return executeAll(executions)[commands.size() - 1];
     }
@@ -136,7 +150,7 @@ class RocksMachineTest {
   void eachOutputIsPassedOnBeforeTheNextCommandRuns() throws Exception {
     List<String> steps = new ArrayList<>();
     machine.functions = List.of(state -> steps.add("command"));
-    Execution command = new Execution(0, 1, 1, ByteBuffer.wrap(CODECS.command("0")));
+    Execution command = Execution.of(0, 1, 1, ByteBuffer.wrap(CODECS.command("0")), Instant.EPOCH);
     machine.executeEach(List.of(command, command), output -> steps.add("output"));
     assertEquals(List.of("command", "output", "command", "output"), steps);
   }
@@ -151,7 +165,9 @@ class RocksMachineTest {
             });
     List<Execution> batch =
         Stream.of("0", "1", "0")
-            .map(function -> new Execution(0, 1, 1, ByteBuffer.wrap(CODECS.command(function))))
+            .map(
+                function ->
+                    Execution.of(0, 1, 1, ByteBuffer.wrap(CODECS.command(function)), Instant.EPOCH))
             .toList();
     Exception thrown =
         assertThrows(IllegalStateException.class, () -> machine.executeEach(batch, output -> {}));

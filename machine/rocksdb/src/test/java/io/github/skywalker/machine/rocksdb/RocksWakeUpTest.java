@@ -103,7 +103,7 @@ class RocksWakeUpTest {
 
     void set(long instance) throws Exception {
       ByteBuffer command = ByteBuffer.wrap(CODECS.command(Long.toString(instance)));
-      execute(new Execution(0, instance, 1, command, NOW));
+      execute(Execution.of(0, instance, 1, command, NOW));
     }
 
     String rung() throws Exception {

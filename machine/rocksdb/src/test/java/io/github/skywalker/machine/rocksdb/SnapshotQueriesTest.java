@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +99,9 @@ final class SnapshotQueriesTest {
 
     void add(String key) throws Exception {
       var unused =
-          execute(new Execution(0, executedUpTo() + 1, 1, ByteBuffer.wrap(CODECS.command(key))));
+          execute(
+              Execution.of(
+                  0, executedUpTo() + 1, 1, ByteBuffer.wrap(CODECS.command(key)), Instant.EPOCH));
     }
 
     CapturedQuery capture(String query) throws IOException {

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.testkit.RecordingEffects;
 import java.io.IOException;
@@ -72,7 +73,8 @@ final class BothStores implements AutoCloseable {
 
   private Execution execution(byte[] command, RecordingEffects to, Optional<MessageReply> reply) {
     ByteBuffer value = ByteBuffer.wrap(command);
-    return new Execution(1, instance, 1, value, now, 0, isDiskFull, to, Optional.empty(), reply);
+    return new Execution(
+        1, instance, 1, value, now, 0, isDiskFull, to, Optional.empty(), reply, Validity.UNCHECKED);
   }
 
   String ask(Function<Scripted, Object> script) throws Exception {

@@ -63,20 +63,6 @@ public record AdminOptions(
     hostNames = Set.copyOf(hostNames);
   }
 
-  /** Creates options with a fixed token. */
-  public AdminOptions(
-      InetSocketAddress address,
-      @Nullable String token,
-      Set<String> hostNames,
-      @Nullable TlsOptions tls) {
-    this(address, token, hostNames, tls, null);
-  }
-
-  /** Creates options without TLS. */
-  public AdminOptions(InetSocketAddress address, @Nullable String token, Set<String> hostNames) {
-    this(address, token, hostNames, null);
-  }
-
   /** Returns the options of a server that only this computer can reach. Actions are off. */
   public static AdminOptions onLoopback(int port) {
     return at(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -84,12 +70,12 @@ public record AdminOptions(
 
   /** Returns the options of a server on an address. Actions are off. */
   public static AdminOptions at(InetSocketAddress address) {
-    return new AdminOptions(address, null, Set.of());
+    return new AdminOptions(address, null, Set.of(), null, null);
   }
 
   /** Returns these options with a token, which turns actions on. */
   public AdminOptions withToken(String secret) {
-    return new AdminOptions(address, secret, hostNames, tls);
+    return new AdminOptions(address, secret, hostNames, tls, null);
   }
 
   /**

@@ -25,7 +25,18 @@ final class AbsencesTest {
     List<Layout.Replica> replicas =
         IntStream.of(members).mapToObj(id -> new Layout.Replica(id, id != 1, 0)).toList();
     int id = Catalog.GROUP + groups.size();
-    groups.add(new Layout.Group(id, "group-" + id, "type", members.length, replicas, 0, move));
+    groups.add(
+        new Layout.Group(
+            id,
+            "group-" + id,
+            "type",
+            members.length,
+            replicas,
+            0,
+            move,
+            0,
+            false,
+            Optional.empty()));
   }
 
   private void addGroup(int... members) {
@@ -50,7 +61,8 @@ final class AbsencesTest {
 
   private Map<String, Object> json(int node) {
     List<Layout.Host> hosts = IntStream.rangeClosed(1, 4).mapToObj(this::host).toList();
-    return Absences.json(new Layout("cluster", hosts, groups, false, List.of()), node, NOW);
+    return Absences.json(
+        new Layout("cluster", hosts, groups, false, List.of(), List.of()), node, NOW);
   }
 
   @Test

@@ -468,7 +468,10 @@ final class ManagedPageTest {
               replicas.size(),
               replicas,
               replicas.get(i % 2).nodeId(),
-              move));
+              move,
+              0,
+              false,
+              Optional.empty()));
     }
     List<Layout.Host> hosts = new ArrayList<>();
     for (int zone = 0; zone < 3; zone++) {
@@ -480,7 +483,9 @@ final class ManagedPageTest {
                 Layout.State.ACTIVE,
                 zone < 2,
                 id == 100 ? 250 : 303,
-                Optional.of(new Layout.Volume(100L << 30, (104L - id) << 29, 30L << 30, id > 84))));
+                Optional.of(new Layout.Volume(100L << 30, (104L - id) << 29, 30L << 30, id > 84)),
+                false,
+                Optional.empty()));
       }
     }
     List<Layout.RoundTrip> roundTrips =
@@ -544,7 +549,9 @@ final class ManagedPageTest {
                         own.statistics(),
                         List.of(),
                         own.foundGroups(),
-                        own.shownGroups()));
+                        own.shownGroups(),
+                        List.of(),
+                        List.of()));
   }
 
   private static <T> T replacing(

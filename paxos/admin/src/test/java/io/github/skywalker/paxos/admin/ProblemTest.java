@@ -29,7 +29,10 @@ final class ProblemTest {
                         "a",
                         Layout.State.ACTIVE,
                         id > down,
-                        1))
+                        1,
+                        Optional.empty(),
+                        false,
+                        Optional.empty()))
             .toList();
     List<Layout.Replica> replicas =
         IntStream.rangeClosed(1, 3)
@@ -39,9 +42,18 @@ final class ProblemTest {
     for (String name : List.of("", "zeta", "tenant-10", "tenant-2", "beta", "Alpha")) {
       groups.add(
           new Layout.Group(
-              Catalog.GROUP + groups.size(), name, "type", 3, replicas, 0, Optional.empty()));
+              Catalog.GROUP + groups.size(),
+              name,
+              "type",
+              3,
+              replicas,
+              0,
+              Optional.empty(),
+              0,
+              false,
+              Optional.empty()));
     }
-    return Problem.of(new Layout("cluster", hosts, groups, false, List.of()));
+    return Problem.of(new Layout("cluster", hosts, groups, false, List.of(), List.of()));
   }
 
   @Test

@@ -280,7 +280,7 @@ public final class HealthCheck {
     SortedSet<Integer> broken = brokenGroups();
     return new Health(
         findings(now).entrySet().stream()
-            .map(each -> new Health.Problem(each.getValue(), each.getKey().reason()))
+            .map(each -> Health.Problem.of(each.getValue(), each.getKey().reason()))
             .map(each -> NodeLabels.named(each, labels))
             .toList(),
         warnings(broken),

@@ -96,7 +96,7 @@ public final class NodeReporter {
       each.getValue().forEach(group -> reasons.put(group, finding.reason()));
       if (problems.size() < NodeReport.MAX_PROBLEMS) {
         String text =
-            NodeLabels.named(new Health.Problem(each.getValue(), finding.reason()), labels)
+            NodeLabels.named(Health.Problem.of(each.getValue(), finding.reason()), labels)
                 .toString();
         problems.add(new NodeReport.Problem(finding.kind(), each.getValue().size(), shorten(text)));
       }

@@ -103,7 +103,7 @@ public final class ReportCodec {
   }
 
   public static Health.Problem read(GroupProblem in) {
-    return new Health.Problem(new TreeSet<>(in.getGroupsList()), in.getReason());
+    return Health.Problem.of(new TreeSet<>(in.getGroupsList()), in.getReason());
   }
 
   public static Member read(io.github.skywalker.proto.Member in) {

@@ -125,7 +125,7 @@ public final class ServiceMonitor {
           named.retainAll(lasting);
           if (!named.isEmpty()) {
             problems.add(
-                NodeLabels.named(new Health.Problem(named, finding.reason()), labels).toString());
+                NodeLabels.named(Health.Problem.of(named, finding.reason()), labels).toString());
           }
         });
     String line =

@@ -18,6 +18,6 @@ public final class Warnings {
 
   /** Returns the warnings in the order of their texts. */
   public List<Health.Problem> list() {
-    return found.keySet().stream().map(why -> new Health.Problem(found.get(why), why)).toList();
+    return found.keySet().stream().map(why -> Health.Problem.of(found.get(why), why)).toList();
   }
 }

@@ -155,7 +155,7 @@ public final class TimeCheck {
       return Optional.empty(); // If this node's clock may be wrong, ClockWatch reports it.
     }
     return Optional.of(
-        new Health.Problem(
+        Health.Problem.of(
             ids,
             "the time of the group is "
                 + describe(most)

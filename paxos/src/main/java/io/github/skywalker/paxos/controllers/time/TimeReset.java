@@ -82,7 +82,7 @@ public record TimeReset(
                 log.warn("Group {}: {}.", group.readOnly().label(), change);
                 answer.complete(
                     new ProposeResult(
-                        Status.OK, result.instance(), null, Optional.empty(), change));
+                        Status.OK, result.instance(), null, Optional.empty(), change, true, false));
               } else {
                 answer.complete(result);
               }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Requester;
@@ -82,7 +83,7 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
 
   private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {
     try {
-      ReadConsistency consistency = ReadConsistency.valueOf(call.getQuery().getConsistency());
+      ReadConsistency consistency = CallRequest.consistencyOf(call.getQuery().getConsistency());
       return group
           .reads()
           .ask(consistency, GroupCalls.question(group, call, FeedAnswer.getDefaultInstance()))

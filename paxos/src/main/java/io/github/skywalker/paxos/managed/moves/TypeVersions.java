@@ -205,7 +205,7 @@ public final class TypeVersions {
     return found.entrySet().stream()
         .map(
             each ->
-                new Health.Problem(
+                Health.Problem.of(
                     each.getValue(),
                     "this node cannot take the group, because its machine of the type \""
                         + each.getKey()

@@ -96,7 +96,7 @@ public final class ReplicaRemoval {
     return ids.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Health.Problem(
+            Health.Problem.of(
                 ids,
                 "a replica that has failed, or is newer than its recovered group, is set aside in "
                     + setAside.directory()

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed.requests;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Enums;
 import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
@@ -71,11 +70,7 @@ final class CallRequests {
   }
 
   void query(Requester from, CallRequest request, CatalogGroup row, Group group) {
-    ReadConsistency consistency =
-        Enums.getIfPresent(ReadConsistency.class, request.consistency()).orNull();
-    if (consistency == null) {
-      throw new IllegalArgumentException("the consistency of the query is unknown");
-    }
+    ReadConsistency consistency = CallRequest.consistencyOf(request.consistency());
     OptionalInt machine =
         request.kind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()

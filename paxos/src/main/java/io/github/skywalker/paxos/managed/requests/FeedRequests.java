@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClientPolicy.Action;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Requester;
@@ -82,7 +81,7 @@ public final class FeedRequests implements WatchedGroups {
           from,
           CallRequest.of(request),
           group,
-          ReadConsistency.valueOf(call.getQuery().getConsistency()),
+          CallRequest.consistencyOf(call.getQuery().getConsistency()),
           GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));
     }
     return consumers

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Dispute;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -49,7 +50,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls of an operator on this node. Thread: any. */
-@SuppressWarnings("InlineMeSuggester")
 public final class LocalControl implements NodeControl {
 
   private static final String NO_STATE = "a witness has no state of the group. Use a full member";
@@ -96,6 +96,11 @@ public final class LocalControl implements NodeControl {
             resources.clock(),
             resources.storage().directory()::finalizedFormat,
             resources.labels());
+  }
+
+  /** Returns the replica of a group on this node, which need not exist. */
+  public LocalReplica replica(int group) {
+    return new ReplicaCalls(group, groups, peers, managed);
   }
 
   /** Ends the calls that change many groups, because the node closes. */
@@ -180,12 +185,6 @@ public final class LocalControl implements NodeControl {
   @Override
   public CompletableFuture<ControlResult> retireMaster(int group) {
     return inGroup(group, found -> found.transferMaster(0).thenApply(ControlResult::of));
-  }
-
-  @Deprecated
-  @Override
-  public CompletableFuture<ControlResult> transferMaster(int group, int nodeId) {
-    return moveMaster(group, nodeId);
   }
 
   @Override

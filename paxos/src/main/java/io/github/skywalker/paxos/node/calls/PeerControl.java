@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
  * Sends the calls of an operator to another node. The calls that version 0.2.0 knows have messages
  * of their own. All others are operations of the table {@link Operations}. Thread: any.
  */
-@SuppressWarnings("InlineMeSuggester")
 record PeerControl(ControlChannel channel, int node) implements NodeControl {
 
   /** The time limit for a change. The checkpoints of large machines take long. */
@@ -53,12 +52,6 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
         request.operation().isReadOnly() ? 2 * ControlChannel.ANSWER_SECONDS : CHANGE_SECONDS;
     return require(ControlRequest.newBuilder().setRun(run), seconds)
         .thenApply(answer -> answer.getRowsList().stream().map(ControlCodec::read).toList());
-  }
-
-  @Deprecated
-  @Override
-  public CompletableFuture<ControlResult> transferMaster(int group, int nodeId) {
-    return moveMaster(group, nodeId);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
@@ -18,7 +19,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
-import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.paxos.controllers.health.NodeReporter;
@@ -59,9 +59,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: any.
  */
-@SuppressWarnings("InlineMeSuggester")
-public // Callers see only the interface.
-final class RemoteControl implements ClusterControl, CallClock.Owner {
+public final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   /** The most requests of other nodes that may wait. Further ones are dropped. */
   private static final int MAX_WAITING = 100;
@@ -133,7 +131,17 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public Catalog catalog() {
     Catalog catalog = local.catalog();
-    return catalog == null ? ClusterControl.super.catalog() : catalog;
+    if (catalog == null) {
+      throw new NodeException(
+          Status.INVALID_NODE,
+          "This node is not part of a managed cluster: its options lack NodeOptions.managed");
+    }
+    return catalog;
+  }
+
+  @Override
+  public LocalReplica replica(int group) {
+    return local.replica(group);
   }
 
   @Override
@@ -396,41 +404,6 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
                   details.isEmpty() ? Status.OK : Status.UNAVAILABLE, String.join("; ", details));
             },
             loop);
-  }
-
-  @Deprecated
-  @Override
-  public CompletableFuture<ProposeResult> transferMaster(int group, int nodeId) {
-    return moveMaster(group, nodeId).thenApply(ControlResult::toProposeResult);
-  }
-
-  @Deprecated
-  @Override
-  public CompletableFuture<ProposeResult> balanceMasters() {
-    return shareMasters().thenApply(ControlResult::toProposeResult);
-  }
-
-  @Deprecated
-  @Override
-  public CompletableFuture<ProposeResult> checkpoint(int nodeId, int group) {
-    CompletableFuture<ProposeResult> result =
-        on(nodeId)
-            .checkpoint(group)
-            .handleAsync(
-                (instance, failure) ->
-                    failure == null
-                        ? new ProposeResult(Status.OK, instance, null, Optional.empty(), "")
-                        : ProposeResult.of(
-                            nodeId == self
-                                ? Status.UNAVAILABLE
-                                : ControlResult.ofFailure(failure).status(),
-                            Request.reason(failure)),
-                loop);
-    ProposeResult late =
-        ProposeResult.of(
-            Status.TIMEOUT,
-            "node " + channel.labels.ofNode(nodeId) + " has not answered within 60 seconds");
-    return nodeId == self ? result : clock.completeAfter(Duration.ofSeconds(60), result, late);
   }
 
   /* Messages of other nodes. */

@@ -29,7 +29,7 @@ final class WarningLogTest {
   void aWarningIsLoggedOnceEachTimeThatItLasts() {
     try (LogLines log = new LogLines(WarningLog.class)) {
       for (int seconds : new int[] {4, 100, 100}) {
-        warnings.add(new Health.Problem(new TreeSet<>(List.of(7)), "not open"));
+        warnings.add(Health.Problem.of(new TreeSet<>(List.of(7)), "not open"));
         pass(seconds);
         warnings.clear();
         pass(10);

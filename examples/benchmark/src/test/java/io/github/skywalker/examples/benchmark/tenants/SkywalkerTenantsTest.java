@@ -19,7 +19,9 @@ final class SkywalkerTenantsTest {
       new SkywalkerTenants(new PrintStream(printed, true, UTF_8));
 
   private boolean end(int group, Status status, long millis) {
-    ProposeResult result = new ProposeResult(status, 0, null, Optional.empty(), "the reason");
+    ProposeResult result =
+        new ProposeResult(
+            status, 0, null, Optional.empty(), "the reason", status == Status.OK, false);
     return system.checkWrite(group, result, millis * 1_000_000);
   }
 

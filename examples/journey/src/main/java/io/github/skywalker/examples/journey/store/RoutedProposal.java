@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.commands.RepliesCodec;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +142,11 @@ public final class RoutedProposal {
         value,
         whole.time(),
         whole.version(),
-        whole.isDiskFull());
+        whole.isDiskFull(),
+        Effects.NONE,
+        Optional.empty(),
+        Optional.empty(),
+        Validity.UNCHECKED);
   }
 
   private static boolean accepts(@Nullable SlotState state, int scope, long fence) {

@@ -8,10 +8,13 @@ import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -19,16 +22,19 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Maintenance;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -45,7 +51,6 @@ import java.util.concurrent.CompletableFuture;
  * A fake node that executes each proposal at once, with the state machine of the group. While it is
  * on hold, proposals and read barriers wait in their order.
  */
-@SuppressWarnings("deprecation") // LocalReplica calls the methods with the id of a group.
 public final class FakeNode implements Node {
 
   private final Member self;
@@ -89,11 +94,6 @@ public final class FakeNode implements Node {
     return new FakeNode(options, false, new Command.Delete(List.of()).encode());
   }
 
-  @Override
-  public boolean hasRoom(int group) {
-    return hasRoom;
-  }
-
   void setRoom(boolean present) {
     hasRoom = present;
   }
@@ -119,6 +119,7 @@ public final class FakeNode implements Node {
               case "nodes" -> new TreeSet<>(List.of(self));
               case "isWitness" -> false;
               case "local" -> local;
+              case "replica" -> replicaOf((int) arguments[0]);
               case "catalog" -> throw new NodeException(Status.INVALID_NODE, "not managed");
               case "changeEverywhere" -> results(Status.NOT_CAUGHT_UP, arguments[0].toString());
               default -> throw new AssertionError(method);
@@ -232,15 +233,14 @@ public final class FakeNode implements Node {
           machines
               .get(group)
               .executeAll(
-                  List.of(new Execution(group, instance, self.nodeId(), bytes, Instant.now())));
-      return new ProposeResult(Status.OK, instance, outputs[0], Optional.of(self), "");
+                  List.of(Execution.of(group, instance, self.nodeId(), bytes, Instant.now())));
+      return new ProposeResult(Status.OK, instance, outputs[0], Optional.of(self), "", true, false);
     } catch (Exception fault) {
       return ProposeResult.of(Status.HALTED, fault.getMessage());
     }
   }
 
-  @Override
-  public CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency) {
+  private CompletableFuture<Long> readBarrier(int group) {
     CompletableFuture<Long> passed = new CompletableFuture<>();
     begin(() -> passed.complete(instances.get(group)));
     return passed;
@@ -248,39 +248,31 @@ public final class FakeNode implements Node {
 
   @Override
   public Health health() {
-    return new Health(List.of(new Health.Problem(new TreeSet<>(List.of(1)), "no master")));
+    return new Health(
+        List.of(Health.Problem.of(new TreeSet<>(List.of(1)), "no master")),
+        List.of(),
+        new TreeSet<>(),
+        new TreeSet<>(),
+        false,
+        false);
   }
 
-  @Override
-  public Membership membership(int group) {
+  private Membership membership() {
     return Membership.founding(List.of(self));
   }
 
-  @Override
-  public Cluster cluster(int group) {
-    Membership alone = membership(group);
-    return new Cluster(alone, alone, new TreeSet<>());
-  }
-
-  @Override
-  public Optional<Master> master(int group) {
+  private Optional<Master> master() {
     return Optional.of(new Master(self, 1));
   }
 
-  @Override
-  public boolean isMaster(int group) {
-    return leads;
-  }
-
-  @Override
-  public synchronized GroupReport report(int group) {
+  synchronized GroupReport report(int group) {
     long upTo = instances.get(group);
     return new GroupReport(
         group,
         self.nodeId(),
         GroupReport.Phase.PREPARED,
-        membership(group),
-        master(group),
+        membership(),
+        master(),
         true,
         "1.1",
         upTo,
@@ -293,11 +285,90 @@ public final class FakeNode implements Node {
         upTo,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        "",
+        GroupReport.State.SERVING,
+        false,
         Optional.empty());
   }
 
   @Override
   public synchronized void close() {
     closed = true;
+  }
+
+  @Override
+  public boolean close(Duration timeout) {
+    close();
+    return true;
+  }
+
+  @Override
+  public String clusterName() {
+    return "";
+  }
+
+  @Override
+  public CompletableFuture<ProposeResult> propose(int group, byte[] value, ProposeOptions options) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    propose(group, value, options, result::complete);
+    return result;
+  }
+
+  @Override
+  public Optional<LocalReplica> replica(int group) {
+    return machines.containsKey(group) ? Optional.of(replicaOf(group)) : Optional.empty();
+  }
+
+  private LocalReplica replicaOf(int group) {
+    return Reflection.newProxy(
+        LocalReplica.class,
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "hasRoom" -> hasRoom;
+              case "readBarrier" -> readBarrier(group);
+              case "membership" -> membership();
+              case "cluster" -> new Cluster(membership(), membership(), new TreeSet<>());
+              case "master" -> master();
+              case "isMaster" -> leads;
+              case "report" -> report(group);
+              default -> throw new UnsupportedOperationException(method.getName());
+            });
+  }
+
+  @Override
+  public GroupHandle group(String name) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Shards shards(String name) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(
+      int group, int machineId, byte[] question, ReadConsistency consistency) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Feeds feeds() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<Void> ready() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public NodeStatistics statistics() {
+    throw new UnsupportedOperationException();
   }
 }

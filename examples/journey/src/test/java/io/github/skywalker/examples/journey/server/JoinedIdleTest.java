@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
 import com.google.common.reflect.Reflection;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.Await;
@@ -85,7 +87,7 @@ class JoinedIdleTest {
     return client;
   }
 
-  /** Counts the requests through a node, and through the feeds that it returns. */
+  /** Counts the requests through a node, and through the feeds and replicas that it returns. */
   private <T> T counting(Class<T> type, Object real) {
     return Reflection.newProxy(
         type,
@@ -96,7 +98,13 @@ class JoinedIdleTest {
           Class<?> returned = method.getReturnType();
           try {
             Object result = method.invoke(real, arguments);
-            return Set.of(Feeds.class, Feed.class, GroupFeed.class).contains(returned)
+            return Set.of(
+                        Feeds.class,
+                        Feed.class,
+                        GroupFeed.class,
+                        ClusterControl.class,
+                        LocalReplica.class)
+                    .contains(returned)
                 ? counting(returned, result)
                 : result;
           } catch (InvocationTargetException failure) {

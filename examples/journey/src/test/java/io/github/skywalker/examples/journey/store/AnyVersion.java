@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** A database of this build, or of the jar of a release. */
 public interface AnyVersion extends AutoCloseable {
@@ -87,7 +90,12 @@ public interface AnyVersion extends AutoCloseable {
                   1,
                   ByteBuffer.wrap(value),
                   Instant.ofEpochMilli(time),
-                  version));
+                  version,
+                  false,
+                  Effects.NONE,
+                  Optional.empty(),
+                  Optional.empty(),
+                  Validity.UNCHECKED));
       return output instanceof Replies ? output + " in " + (work() - before) + " steps" : "";
     }
 

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.storage.disk.SmallMount;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
@@ -171,7 +174,18 @@ class DatabaseDiskTest {
             () -> {
               for (long instance = 1; ; instance++) {
                 database.execute(
-                    new Execution(0, instance, 1, ByteBuffer.wrap(value), Instant.EPOCH, 0, false));
+                    new Execution(
+                        0,
+                        instance,
+                        1,
+                        ByteBuffer.wrap(value),
+                        Instant.EPOCH,
+                        0,
+                        false,
+                        Effects.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Validity.UNCHECKED));
                 database.flush();
               }
             });

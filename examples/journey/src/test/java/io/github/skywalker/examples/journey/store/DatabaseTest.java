@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -276,7 +277,8 @@ class DatabaseTest {
     List<Execution> executions = new ArrayList<>();
     for (Command command : commands) {
       executions.add(
-          new Execution(0, instance, 1, ByteBuffer.wrap(command.encode()).asReadOnlyBuffer()));
+          Execution.of(
+              0, instance, 1, ByteBuffer.wrap(command.encode()).asReadOnlyBuffer(), Instant.EPOCH));
     }
     return database.executeAll(executions);
   }

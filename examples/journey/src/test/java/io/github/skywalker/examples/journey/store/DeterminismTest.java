@@ -170,7 +170,7 @@ class DeterminismTest {
         List<Execution> executions = new ArrayList<>();
         for (byte[] value : List.of(large.encode(), Maintenance.of((byte) 99))) {
           executions.add(
-              new Execution(0, 2, 1, ByteBuffer.wrap(value), Instant.ofEpochMilli(replica.time)));
+              Execution.of(0, 2, 1, ByteBuffer.wrap(value), Instant.ofEpochMilli(replica.time)));
         }
         assertThrows(IllegalArgumentException.class, () -> replica.database.executeAll(executions));
         assertThrows(IOException.class, () -> replica.read(false, "get", "k0"));

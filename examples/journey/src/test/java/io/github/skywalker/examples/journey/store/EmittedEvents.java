@@ -7,6 +7,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.Validity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -34,7 +35,8 @@ public final class EmittedEvents implements Effects {
                 false,
                 this,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                Validity.UNCHECKED));
   }
 
   public FeedPosition end() {

@@ -221,7 +221,7 @@ class KeyspaceTest {
     List<Execution> executions = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
       executions.add(
-          new Execution(0, 2, 1, ByteBuffer.wrap(read), Instant.ofEpochMilli(replica.time)));
+          Execution.of(0, 2, 1, ByteBuffer.wrap(read), Instant.ofEpochMilli(replica.time)));
     }
     assertEquals(
         83,
@@ -239,7 +239,7 @@ class KeyspaceTest {
     for (int i = 0; i < 400; i++) {
       int node = 1 + i / 200;
       executions.add(
-          new Execution(0, 2, node, ByteBuffer.wrap(read), Instant.ofEpochMilli(replica.time)));
+          Execution.of(0, 2, node, ByteBuffer.wrap(read), Instant.ofEpochMilli(replica.time)));
     }
     StringBuilder types = new StringBuilder();
     for (Object output : replica.database.executeAll(executions)) {

@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** A database that a test drives without a node, with a time that the test sets. */
 final class Replica implements AutoCloseable {
@@ -77,7 +80,11 @@ final class Replica implements AutoCloseable {
               ByteBuffer.wrap(value).asReadOnlyBuffer(),
               Instant.ofEpochMilli(time),
               usesFormat3 ? version.number() : 0,
-              isDiskFull));
+              isDiskFull,
+              Effects.NONE,
+              Optional.empty(),
+              Optional.empty(),
+              Validity.UNCHECKED));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

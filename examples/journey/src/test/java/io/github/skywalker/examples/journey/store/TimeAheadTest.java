@@ -2,7 +2,10 @@ package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.reflect.Reflection;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
@@ -60,6 +63,7 @@ class TimeAheadTest {
 
   /** Returns a node that executes each proposal at once, at the time of a replica. */
   private static Node masterOf(Replica replica) {
+    LocalReplica leading = Reflection.newProxy(LocalReplica.class, (proxy, isMaster, none) -> true);
     return (Node)
         Proxy.newProxyInstance(
             Node.class.getClassLoader(),
@@ -67,11 +71,14 @@ class TimeAheadTest {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "formats" -> new Formats(3, 3, true);
-                  case "isMaster" -> true;
+                  case "control" ->
+                      Reflection.newProxy(ClusterControl.class, (control, call, group) -> leading);
                   case "propose" -> {
                     Object output = replica.execute((byte[]) arguments[1]);
                     ((ProposeCallback) arguments[2])
-                        .done(new ProposeResult(Status.OK, 1, output, Optional.empty(), ""));
+                        .done(
+                            new ProposeResult(
+                                Status.OK, 1, output, Optional.empty(), "", true, false));
                     yield null;
                   }
                   default -> throw new UnsupportedOperationException(method.getName());

@@ -113,7 +113,7 @@ class SaberMachineTest {
   }
 
   private void execute(byte[] command) throws IOException {
-    machine.execute(new Execution(0, 1, 1, ByteBuffer.wrap(command), Instant.ofEpochMilli(time)));
+    machine.execute(Execution.of(0, 1, 1, ByteBuffer.wrap(command), Instant.ofEpochMilli(time)));
   }
 
   private void connect(long process) throws IOException {

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.saber.wire.RequestException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.apache.zookeeper.KeeperException.Code;
@@ -48,7 +49,7 @@ class TreeLimitTest {
 
   private void limit(int server, long bytes, Integer... members) throws IOException {
     byte[] command = Commands.limit(server, bytes, Set.of(members));
-    machine.execute(new Execution(0, 1, 1, ByteBuffer.wrap(command)));
+    machine.execute(Execution.of(0, 1, 1, ByteBuffer.wrap(command), Instant.EPOCH));
   }
 
   private void create(String path, int bytes) throws RequestException {

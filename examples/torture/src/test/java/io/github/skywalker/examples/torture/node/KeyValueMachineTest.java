@@ -10,6 +10,7 @@ import io.github.skywalker.examples.torture.history.OperationKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,7 @@ class KeyValueMachineTest {
   private final KeyValueMachine machine = new KeyValueMachine();
 
   private static Execution at(long instance, byte[] value) {
-    return new Execution(0, instance, 1, ByteBuffer.wrap(value).asReadOnlyBuffer());
+    return Execution.of(0, instance, 1, ByteBuffer.wrap(value).asReadOnlyBuffer(), Instant.EPOCH);
   }
 
   private static byte[] command(OperationKind kind, String value, String expected, int padding) {

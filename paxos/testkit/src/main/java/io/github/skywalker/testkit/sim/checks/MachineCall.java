@@ -4,6 +4,7 @@ import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Validity;
 import io.github.skywalker.testkit.sim.world.Payload;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -124,7 +125,8 @@ record MachineCall(
               command.isDiskFull(),
               effects,
               command.sender(),
-              command.reply().map(MachineCall::copyOf)));
+              command.reply().map(MachineCall::copyOf),
+              Validity.UNCHECKED));
     }
     List<@Nullable Object> passed = new ArrayList<>();
     machine.executeEach(

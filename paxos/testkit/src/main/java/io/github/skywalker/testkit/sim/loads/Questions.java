@@ -22,7 +22,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Questions {
 
-  private static final List<ReadConsistency> CONSISTENCIES = List.of(ReadConsistency.values());
+  /** Half of the queries are linearizable. */
+  private static final List<ReadConsistency> CONSISTENCIES =
+      List.of(
+          ReadConsistency.LINEARIZABLE,
+          ReadConsistency.LINEARIZABLE,
+          ReadConsistency.LOCAL,
+          ReadConsistency.LEASE);
 
   private final Script script;
   private final Agenda agenda;

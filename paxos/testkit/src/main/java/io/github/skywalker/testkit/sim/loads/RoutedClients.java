@@ -37,7 +37,14 @@ import java.util.function.IntConsumer;
 public final class RoutedClients {
 
   private static final int MAX_BURST = 6;
-  private static final List<ReadConsistency> CONSISTENCIES = List.of(ReadConsistency.values());
+
+  /** Half of the queries are linearizable. */
+  private static final List<ReadConsistency> CONSISTENCIES =
+      List.of(
+          ReadConsistency.LINEARIZABLE,
+          ReadConsistency.LINEARIZABLE,
+          ReadConsistency.LOCAL,
+          ReadConsistency.LEASE);
 
   /** The ways to propose, which take turns. All of them have one order. Rule E16. */
   private enum Way {

@@ -64,7 +64,8 @@ final class StaticLayout {
         List.copyOf(hosts.values()),
         placed,
         managed.isPaused(),
-        managed.notes());
+        managed.notes(),
+        List.of());
   }
 
   /** Returns the placement of a group, and adds its servers to a map. */
@@ -93,11 +94,22 @@ final class StaticLayout {
             members.size(),
             members,
             master,
+            Optional.empty(),
+            0,
+            false,
             Optional.empty()));
   }
 
   private Layout.Host host(Member server) {
-    return new Layout.Host(server, "default", Layout.State.ACTIVE, answers(server), groups);
+    return new Layout.Host(
+        server,
+        "default",
+        Layout.State.ACTIVE,
+        answers(server),
+        groups,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   private boolean answers(Member server) {

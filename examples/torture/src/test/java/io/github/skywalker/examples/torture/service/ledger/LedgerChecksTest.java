@@ -58,7 +58,7 @@ class LedgerChecksTest {
 
   private static ProposeResult reply(long balance) {
     byte[] output = ("visitors " + balance + "\n").getBytes(UTF_8);
-    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", true);
+    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", true, false);
   }
 
   private static void visit(ProposeResult... results) {

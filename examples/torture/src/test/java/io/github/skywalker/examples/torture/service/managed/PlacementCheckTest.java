@@ -39,7 +39,10 @@ class PlacementCheckTest {
                         "zone-" + ManagedService.zoneOf(node),
                         state,
                         !down.contains(node),
-                        (int) members.values().stream().filter(of -> of.contains(node)).count()))
+                        (int) members.values().stream().filter(of -> of.contains(node)).count(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty()))
             .toList();
     List<Layout.Group> groups = new ArrayList<>();
     members.forEach(
@@ -52,7 +55,10 @@ class PlacementCheckTest {
                     nodes.size(),
                     nodes.stream().map(node -> new Layout.Replica(node, votes, 0)).toList(),
                     master,
-                    move)));
+                    move,
+                    0,
+                    false,
+                    Optional.empty())));
     var roundTrip = new Layout.RoundTrip("a", "b", Duration.ofMillis(30));
     Layout layout = new Layout("id", hosts, groups, false, List.of(), List.of(roundTrip));
     assertEquals(layout, Json.GSON.fromJson(Json.GSON.toJson(layout), Layout.class));

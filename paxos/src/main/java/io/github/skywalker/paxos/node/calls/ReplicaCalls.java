@@ -1,0 +1,111 @@
+package io.github.skywalker.paxos.node.calls;
+
+import io.github.skywalker.api.Cluster;
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.LocalReplica;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.ManagedNode;
+import io.github.skywalker.paxos.node.GroupRegistry;
+import io.github.skywalker.paxos.node.NodePeers;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes each call to the replica that this node has at that moment. Thread: any.
+ *
+ * @param managed null if the node has only static groups
+ */
+record ReplicaCalls(int group, GroupRegistry groups, NodePeers peers, @Nullable ManagedNode managed)
+    implements LocalReplica {
+
+  private static final Duration LONGEST_READ = Duration.ofDays(1);
+
+  @Override
+  public CompletableFuture<Long> readBarrier(ReadConsistency consistency) {
+    return begin(consistency, null, null);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> read(
+      ReadConsistency consistency, Callable<T> function) {
+    return begin(consistency, null, Objects.requireNonNull(function, "function"));
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> read(
+      ReadConsistency consistency, Duration timeout, Callable<T> function) {
+    if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(LONGEST_READ) > 0) {
+      throw new IllegalArgumentException(
+          "The timeout of a read must be positive, and at most one day; got " + timeout);
+    }
+    return begin(consistency, timeout, Objects.requireNonNull(function, "function"));
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> begin(
+      ReadConsistency consistency, @Nullable Duration timeout, @Nullable Callable<T> function) {
+    Group found = groups.getUnlessClosed(group);
+    return found == null
+        ? CompletableFuture.failedFuture(
+            new NodeException(Status.INVALID_NODE, groups.notOpen(group)))
+        : found.reads().begin(consistency, timeout, function);
+  }
+
+  @Override
+  public Optional<Master> master() {
+    return groups.find(group).view().master();
+  }
+
+  @Override
+  public boolean isMaster() {
+    return groups.find(group).status().isMaster();
+  }
+
+  @Override
+  public OptionalLong fencingToken() {
+    Optional<Master> own = groups.find(group).status().ownMastership();
+    return own.isPresent() ? OptionalLong.of(own.get().version()) : OptionalLong.empty();
+  }
+
+  @Override
+  public Membership membership() {
+    return groups.find(group).view().membership();
+  }
+
+  @Override
+  public Cluster cluster() {
+    return peers.directory.cluster(groups.find(group).readOnly());
+  }
+
+  @Override
+  public GroupReport report() {
+    return groups.find(group).readOnly().report();
+  }
+
+  @Override
+  public boolean hasRoom() {
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().hasRoom(group);
+    }
+    Group found = groups.getUnlessClosed(group);
+    return found == null || found.proposals().hasRoom();
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitRoom() {
+    if (managed != null && managed.requests().isRouted(group)) {
+      return managed.requests().awaitRoom(group);
+    }
+    Group found = groups.getUnlessClosed(group);
+    return found == null ? CompletableFuture.completedFuture(null) : found.proposals().awaitRoom();
+  }
+}
