@@ -1,6 +1,5 @@
 package io.github.skywalker.api;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +28,6 @@ public interface Catalog {
 
   /** The most characters in the name of a group, a type or a zone. */
   int MAX_NAME_CHARACTERS = 200;
-
-  /** The longest time for {@link #holdMessages}. */
-  Duration MAX_HOLD_TIME = Duration.ofHours(1);
 
   /**
    * Creates a group. It takes proposals at once; they wait until it has elected a master. Any
@@ -236,19 +232,6 @@ public interface Catalog {
    * recovered, the call makes a linearizable read in each group of the cluster.
    */
   CompletableFuture<LostMessages> lostMessages();
-
-  /**
-   * Pauses the delivery of messages and replies between all groups, as a backup below format 5
-   * does. Those on their way may still arrive. Machines can send until their backlogs are full. The
-   * call has no effect before format 4, which messages need.
-   *
-   * @param holder a random number. A later call with the same number replaces this one. At most 16
-   *     holds exist at once; the future of a further one fails with {@link Status#UNAVAILABLE}.
-   * @param time the time after which the hold ends by itself, in whole milliseconds; zero ends it
-   *     now
-   * @throws IllegalArgumentException if the time is negative, or exceeds {@link #MAX_HOLD_TIME}
-   */
-  CompletableFuture<Void> holdMessages(long holder, Duration time);
 
   /**
    * A checkpoint on a node.

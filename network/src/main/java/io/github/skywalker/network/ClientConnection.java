@@ -13,7 +13,6 @@ import io.github.skywalker.network.requests.Silence;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.WireText;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -35,7 +34,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   /** The period of the checks whether requests have become overdue, while the backlog is full. */
   private static final long RECHECK_NANOS = ClientBacklog.OVERDUE_NANOS / 5;
 
-  /** Shows that the connection works, and names no node. Clients of all versions ignore it. */
+  /** Shows that the connection works, and names no node. */
   private static final GroupReply SIGN_OF_LIFE =
       GroupReply.newBuilder().setKind(GroupReply.Kind.RUNNING_NODES).build();
 
@@ -75,20 +74,12 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
     @Override
     public void reply(GroupReply reply) {
-      replies.add(new OutgoingReply(readable(reply), null, this));
+      replies.add(new OutgoingReply(reply, null, this));
     }
 
     @Override
     public void replyWhenRoom(OutgoingReply reply) {
-      replies.add(
-          new OutgoingReply(
-              readable(reply.message()), reply.output(), reply.onEnd().andThen(this)));
-    }
-
-    private GroupReply readable(GroupReply reply) {
-      return readsQuotations || reply.getDetail().isEmpty()
-          ? reply
-          : reply.toBuilder().setDetail(WireText.write(reply.getDetail())).build();
+      replies.add(new OutgoingReply(reply.message(), reply.output(), reply.onEnd().andThen(this)));
     }
 
     /** Notes that a reply has left the queue. */
@@ -101,7 +92,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   private final Channel channel;
   private final String name;
   private final String certifiedName;
-  private final boolean readsQuotations;
   private final long owner;
   private final Visitors visitors;
   private final Reporter reporter;
@@ -120,7 +110,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
       Channel channel,
       String name,
       String certifiedName,
-      boolean readsQuotations,
       Visitors visitors,
       Reporter reporter,
       Clock clock,
@@ -129,7 +118,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     this.channel = channel;
     this.name = name;
     this.certifiedName = certifiedName;
-    this.readsQuotations = readsQuotations;
     this.owner = ownerOf(channel);
     this.visitors = visitors;
     this.reporter = reporter;
@@ -178,7 +166,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
       throw new InvalidProtocolBufferException("too many requests");
     }
     Frame sender = new Frame(backlog.add(count, payload.length(), clock.nanos()));
-    visitors.received(sender, Replies.refuseTooLarge(sender, requests, maxValueBytes));
+    visitors.received(sender, Replies.refuseTooLarge(sender::reply, requests, maxValueBytes));
     considerReading();
   }
 

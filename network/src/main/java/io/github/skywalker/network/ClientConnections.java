@@ -43,8 +43,11 @@ final class ClientConnections {
     this.arriving = new ArrivingFrames(options.maxPendingBytes());
   }
 
-  /** Returns the reason to refuse a further client; null if there is none. */
-  @Nullable String refusal() {
+  /** Returns the reason to refuse a further client with a greeting; null if there is none. */
+  @Nullable String refusal(Hello hello) {
+    if (!hello.getKeepsAlive()) {
+      return "the client is older than version 0.8.0, which this node needs: upgrade the client";
+    }
     if (maxClients == 0) {
       return "this node accepts no clients; set " + OptionNames.of("ManagedOptions.maxClients");
     }
@@ -68,7 +71,6 @@ final class ClientConnections {
   /**
    * Takes over a connection whose handshake is complete.
    *
-   * @param hello the greeting of the client
    * @param answer sends the last message of the handshake, on the loop of the connection
    */
   void add(
@@ -76,7 +78,6 @@ final class ClientConnections {
       ChannelHandler greeter,
       String name,
       String certifiedName,
-      Hello hello,
       Visitors visitors,
       Runnable answer) {
     ClientConnection client =
@@ -84,7 +85,6 @@ final class ClientConnections {
             channel,
             name,
             certifiedName,
-            hello.getReadsQuotations(),
             visitors,
             reporter,
             Clock.SYSTEM,
@@ -105,9 +105,7 @@ final class ClientConnections {
           StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
           StallDetector.watchSending(
               channel, stallMillis, () -> client.fail("it does not read its replies"));
-          if (hello.getKeepsAlive()) {
-            StallDetector.watchInflow(channel, frames, IDLE_FACTOR * stallMillis);
-          }
+          StallDetector.watchInflow(channel, frames, IDLE_FACTOR * stallMillis);
           answer.run();
         });
   }

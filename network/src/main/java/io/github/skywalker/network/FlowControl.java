@@ -123,9 +123,7 @@ public final class FlowControl implements Network, Flow {
 
   @Override
   public void sendFirst(int node, Envelope message) {
-    boolean isFlagged = message.hasHeartbeat(); // For nodes of 0.7.0.
-    network.sendFirst(
-        node, isFlagged ? message.toBuilder().setWatchesSilence(true).build() : message);
+    network.sendFirst(node, message);
   }
 
   @Override

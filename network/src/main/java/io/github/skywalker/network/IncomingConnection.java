@@ -113,7 +113,7 @@ final class IncomingConnection extends Connection {
               : flawOfVisitorCertificate();
     }
     if (flaw == null && hello.getClient()) {
-      flaw = clients.refusal();
+      flaw = clients.refusal(hello);
     }
     if (flaw == null
         && visitors == null
@@ -138,12 +138,9 @@ final class IncomingConnection extends Connection {
         Hello.newBuilder()
             .setCard(visitors.card())
             .setMaxValueBytes(clients.maxValueBytes())
-            .setNamesNodes(hello.getClient())
-            .setTakesRuns(hello.getClient())
             .setTakesQueryRuns(hello.getClient())
             .setRelays(hello.getClient())
             .setKeepsAlive(hello.getClient())
-            .setReadsQuotations(hello.getClient())
             .build();
     if (hello.getClient()) {
       open();
@@ -151,7 +148,7 @@ final class IncomingConnection extends Connection {
       String name = withOrigin("a client");
       // A node without a policy needs the name too, for the nodes to which it relays.
       String certifiedName = flawOfClientCertificate(true) == null ? nameOfClient() : "";
-      clients.add(channel(), this, name, certifiedName, hello, visitors, () -> send(answer));
+      clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
     } else {
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), answer))

@@ -12,11 +12,8 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.proto.NodeCard;
-import io.github.skywalker.util.ExceptionText;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,10 +68,6 @@ final class ClientConnectionTest {
 
   @BeforeEach
   void connect() {
-    connect(true);
-  }
-
-  private void connect(boolean readsQuotations) {
     channel
         .pipeline()
         .addLast(
@@ -82,7 +75,6 @@ final class ClientConnectionTest {
                 channel,
                 "a client",
                 "",
-                readsQuotations,
                 node,
                 new Reporter(new NodeObserver() {}),
                 () -> now,
@@ -141,22 +133,6 @@ final class ClientConnectionTest {
     "true, java.lang.Error with the message \"secret\"",
     "false, [[\tjava.lang.Error: secret]]"
   })
-  void onlyAnOldClientGetsExceptionsInBrackets(boolean readsQuotations, String expected) {
-    channel.pipeline().remove(ClientConnection.class);
-    connect(readsQuotations);
-    receive(1, 1);
-
-    waiting
-        .get(0)
-        .reply(GroupReply.newBuilder().setDetail(ExceptionText.quote(new Error("secret"))).build());
-    channel.runPendingTasks();
-
-    ByteBuf frame = channel.readOutbound();
-    String sent = frame.toString(StandardCharsets.UTF_8);
-    frame.release();
-    assertTrue(sent.contains(expected), sent);
-  }
-
   private static GroupRequest run(int proposals) {
     return GroupRequest.newBuilder()
         .setKind(GroupRequest.Kind.PROPOSE_RUN)

@@ -40,9 +40,6 @@ public final class VirtualDialer implements ClientTransport {
 
   public int replies;
 
-  /** Whether the nodes of later connections say that they know runs of queries. */
-  public boolean takesQueryRuns = true;
-
   /** Creates the transport of a client, whose listeners a loop calls. */
   public VirtualDialer(VirtualPorts ports, Executor loop, UnaryOperator<Address> routing) {
     this.routing = routing;
@@ -116,11 +113,7 @@ public final class VirtualDialer implements ClientTransport {
           Hello.newBuilder()
               .setCard(visitors.card())
               .setMaxValueBytes(managed.get().maxClientValueBytes())
-              .setNamesNodes(true)
-              .setKeepsAlive(true)
-              .setTakesRuns(true)
-              .setTakesQueryRuns(takesQueryRuns)
-              .setRelays(true)
+              .setTakesQueryRuns(true)
               .build();
       tell(() -> listener.opened(answer));
     }

@@ -302,23 +302,11 @@ class FeedTest {
             };
     start(3, true);
     List.of("stopped", "working", "target").forEach(name -> create(name, 3));
-    cluster.catalog(0).holdMessages(1, Duration.ofMinutes(5)).join();
-    Wait.seconds(30)
-        .until(() -> warns(0, "are paused") && warns(1, "are paused") && warns(2, "are paused"));
+    assertEquals(Status.HALTED, client.group("target").propose(bytes("throw")).join().status());
     Wait.seconds(30).until(() -> !sends("stopped", "target", 60_000));
     assertEquals(Status.HALTED, client.group("stopped").propose(bytes("throw")).join().status());
-    cluster.catalog(0).holdMessages(1, Duration.ZERO).join();
 
     Wait.seconds(30).until(() -> sends("working", "target", 60_000));
-  }
-
-  @Test
-  void healthShowsAHoldOfMessages() throws Exception {
-    start(1, true);
-    cluster.catalog(0).holdMessages(1, Duration.ofMinutes(5)).join();
-    Wait.seconds(10).until(() -> warns(0, "messages between groups are paused"));
-    cluster.catalog(0).holdMessages(1, Duration.ZERO).join();
-    Wait.seconds(10).until(() -> !warns(0, "messages between groups are paused"));
   }
 
   @Test

@@ -242,17 +242,6 @@ final class QueryCostTest {
   }
 
   @Test
-  void aNodeOfTheLastReleaseGetsSingleRequests() throws IOException {
-    start(1, 3);
-    client.dialer().takesQueryRuns = false;
-    client.dialer().close();
-
-    count(100, i -> client.handle("g0"));
-
-    assertEquals(100, client.dialer().requests);
-  }
-
-  @Test
   void eachQueryOfARunHasItsOwnOutcomeAndRunsOnce() throws IOException {
     start(1, 3);
     GroupHandle group = client.handle("g0");

@@ -163,7 +163,7 @@ public final class Client implements GroupAccess, AutoCloseable {
    *
    * @return the nodes that one member of the catalog reaches, ordered by id. The future fails with
    *     a {@link io.github.skywalker.api.NodeException}: with {@code TIMEOUT} if the catalog has no
-   *     majority, and with {@code CONFLICT} if a node of version 0.7.0 gets the request.
+   *     majority.
    */
   public CompletableFuture<List<NodeInfo>> nodes() {
     return destinations.router().nodes(timeout);

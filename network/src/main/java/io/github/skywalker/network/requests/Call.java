@@ -118,10 +118,7 @@ final class Call implements ProposeCallback {
     return switch (outcome.status()) {
       case OVERLOADED -> true;
       case TIMEOUT -> !outcome.equals(Proposal.TOO_OLD);
-      case CANCELLED ->
-          !outcome.equals(Proposal.SKIPPED_OR_AHEAD)
-              && !outcome.equals(CallerRefusals.SKIPPED_OR_OLD_NODE)
-              && !outcome.equals(Session.UNWANTED);
+      case CANCELLED -> !outcome.equals(Proposal.SKIPPED) && !outcome.equals(Session.UNWANTED);
       case OK,
           NOT_MASTER,
           INVALID_NODE,

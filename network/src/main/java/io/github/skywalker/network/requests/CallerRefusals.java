@@ -21,13 +21,6 @@ public final class CallerRefusals {
           "a request id from RequestId.ofCaller needs format 8. Run \"skywalker finalize-upgrade\""
               + " or call control().finalizeUpgrade when all nodes run version 0.8.0 or later");
 
-  /** A node of version 0.7.0 takes the id for a time in the future, and replies as for a skip. */
-  static final ProposeResult SKIPPED_OR_OLD_NODE =
-      ProposeResult.of(
-          Status.CANCELLED,
-          "an operator has skipped the command, or a node of version 0.7.0 has got it. A request id"
-              + " from RequestId.ofCaller needs format 8");
-
   private CallerRefusals() {}
 
   /** Returns whether a proposal has a request id without a time. */

@@ -280,8 +280,6 @@ public final class ClientDestinations implements Destinations<Address> {
     /** The limit of the node; 0 unless the connection is open, and the node is in the cluster. */
     private int maxValueBytes;
 
-    private boolean takesQueryRuns;
-
     private final NodeSilence silence = new NodeSilence();
 
     Connection(Address node) {
@@ -298,9 +296,9 @@ public final class ClientDestinations implements Destinations<Address> {
 
     @Override
     public void opened(Hello answer) {
-      if (!answer.getKeepsAlive()) {
+      if (!answer.getTakesQueryRuns()) {
         line.close(
-            "it runs a version before 0.7.0, which is too old for this client: upgrade the nodes");
+            "it runs a version before 0.8.0, which is too old for this client: upgrade the nodes");
         return;
       }
       String flaw = cluster.met(node, answer.getCard().getClusterId());
@@ -312,7 +310,6 @@ public final class ClientDestinations implements Destinations<Address> {
         return;
       }
       maxValueBytes = Math.max(1, answer.getMaxValueBytes());
-      takesQueryRuns = answer.getTakesQueryRuns();
       nodes.succeeded(node);
       named(answer.getCard().getNodesList());
       write();
@@ -354,16 +351,8 @@ public final class ClientDestinations implements Destinations<Address> {
       }
       List<GroupRequest> all = waiting;
       waiting = new ArrayList<>();
-      List<GroupRequest> sent = new ArrayList<>(all.size());
       List<GroupReply> refusals = new ArrayList<>();
-      for (GroupRequest whole : all) {
-        boolean isKnown = takesQueryRuns || !Runs.isOfQueries(whole);
-        for (GroupRequest request : Runs.fit(whole, isKnown, maxValueBytes)) {
-          GroupReply refusal =
-              Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
-          var unused = refusal == null ? sent.add(request) : refusals.add(refusal);
-        }
-      }
+      List<GroupRequest> sent = Replies.refuseTooLarge(refusals::add, all, maxValueBytes);
       if (line.hasRoom(maxQueuedBytes)) {
         line.send(sent);
       } else {

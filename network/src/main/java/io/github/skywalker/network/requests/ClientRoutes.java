@@ -85,7 +85,7 @@ final class ClientRoutes implements ClientTransport {
         routes.stream()
             .map(route -> route.direct)
             .filter(Objects::nonNull)
-            .filter(DirectLine::canRelay)
+            .filter(DirectLine::isOpen)
             .toList();
     return all.stream()
         .filter(line -> line.node() == node)
@@ -176,7 +176,7 @@ final class ClientRoutes implements ClientTransport {
 
     private void redial() {
       isRedialDue = false;
-      if (dialled != null && dialled.canRelay()) {
+      if (dialled != null && dialled.isOpen()) {
         dialled.close("it has not named the running nodes");
       }
       if (isClosed() || !wantsBetterLine()) {
@@ -234,10 +234,8 @@ final class ClientRoutes implements ClientTransport {
           line.close(flaw);
         } else if (direct == null) {
           use();
-        } else if (line.canRelay()) {
-          line.send(List.of(DirectLine.ASK_FOR_NODES));
         } else {
-          line.close("it cannot relay");
+          line.send(List.of(DirectLine.ASK_FOR_NODES));
         }
       }
 

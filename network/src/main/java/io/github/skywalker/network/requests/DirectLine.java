@@ -52,13 +52,13 @@ final class DirectLine implements Line {
         && !reply.getIsCutOff();
   }
 
-  boolean canRelay() {
-    return hello != null && hello.getRelays();
+  boolean isOpen() {
+    return hello != null;
   }
 
   /**
    * Begins a line to another node, in place of any earlier one. It opens when that node has
-   * answered. Call it only if {@link #canRelay} holds.
+   * answered. Call it only if {@link #isOpen} holds.
    */
   Line relayTo(int node, Listener ofLine) {
     RelayedLine line = new RelayedLine(node, ofLine);

@@ -33,12 +33,9 @@ final class Proposal implements Runnable {
           "the time of the request id lies in the future: set the clock of the client. If it is"
               + " right, the time of the group is behind: check the clocks of the nodes");
 
-  /** A node of version 0.7.0 gives the same reply in both cases. */
-  static final ProposeResult SKIPPED_OR_AHEAD =
-      ProposeResult.of(
-          Status.CANCELLED,
-          "the time of the request id lies in the future, or an operator has skipped the command."
-              + " In the first case, check the clock of the client, and the clocks of the nodes");
+  /** The result of a proposal at which the machines have failed. Rule K3. */
+  static final ProposeResult SKIPPED =
+      ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
 
   /** The key for which the proposal has its place in the {@link #intake}. */
   final GroupKey admittedFor;
@@ -184,22 +181,16 @@ final class Proposal implements Runnable {
   }
 
   private ProposeResult cancelledByGroup(SessionReply reply) {
-    if (CallerRefusals.concern(how)) {
-      return reply.groupMillis() > 0 ? CallerRefusals.TOO_MANY : CallerRefusals.SKIPPED_OR_OLD_NODE;
+    if (reply.groupMillis() <= 0) {
+      return SKIPPED;
     }
-    if (reply.groupMillis() > 0) {
-      return AHEAD;
-    }
-    return how.requestId().isEmpty()
-        ? ProposeResult.of(Status.CANCELLED, "an operator has skipped the command")
-        : SKIPPED_OR_AHEAD;
+    return CallerRefusals.concern(how) ? CallerRefusals.TOO_MANY : AHEAD;
   }
 
-  /** Final refusals with the status UNAVAILABLE concern a version or the format. Rules U5, E20. */
+  /** Final refusals with the status UNAVAILABLE concern a version. Rule U5. */
   ProposeResult refusalOf(GroupReply refusal) {
     Status status = Replies.statusOf(refusal);
-    boolean mayBeVersion = how.requiredVersion() > 0 && !refusal.getLacksFormat();
-    return status == Status.UNAVAILABLE && mayBeVersion
+    return status == Status.UNAVAILABLE && how.requiredVersion() > 0
         ? ProposeResult.ofLowVersion(refusal.getDetail())
         : ProposeResult.of(status, refusal.getDetail());
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,8 @@ public final class Replies {
 
   /**
    * Returns the reply to a request of a session that the policy refuses. A refusal of the usual
-   * kind would be followed by a cancellation, which the client may not write either. With this
-   * kind, clients of version 0.4.0 end the session too.
+   * kind would be followed by a cancellation, which the client may not write either. This kind ends
+   * the session.
    */
   public static GroupReply denial(GroupRequest request, String detail) {
     return to(request, GroupReply.Kind.NO_GROUP)
@@ -65,15 +66,15 @@ public final class Replies {
 
   /** Refuses the requests of a client whose values are too large, and returns the others. */
   public static List<GroupRequest> refuseTooLarge(
-      Requester client, List<GroupRequest> requests, int maxValueBytes) {
+      Consumer<GroupReply> refusals, List<GroupRequest> requests, int maxValueBytes) {
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
     for (GroupRequest whole : requests) {
-      for (GroupRequest request : Runs.fit(whole, true, maxValueBytes)) {
+      for (GroupRequest request : Runs.fit(whole, maxValueBytes)) {
         GroupReply refusal = tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
         if (refusal == null) {
           accepted.add(request);
         } else {
-          client.reply(refusal);
+          refusals.accept(refusal);
         }
       }
     }

@@ -23,7 +23,7 @@ public final class Runs {
         && (request.getKindValue() == GroupRequest.Kind.PROPOSE_RUN_VALUE || isOfQueries(request));
   }
 
-  /** Whether a request has the kind of a run of queries, which version 0.7.0 does not know. */
+  /** Whether a request has the kind of a run of queries. */
   public static boolean isOfQueries(GroupRequest request) {
     return request.getKindValue() == GroupRequest.Kind.QUERY_RUN_VALUE;
   }
@@ -46,8 +46,11 @@ public final class Runs {
     return 1 + Math.max(0, reply.getFurther());
   }
 
-  /** Returns the single requests of a run. */
+  /** Returns the single requests of a run, and any other request as it is. */
   public static List<GroupRequest> divide(GroupRequest run) {
+    if (!isRun(run)) {
+      return List.of(run);
+    }
     if (isOfQueries(run)) {
       return CallRequest.of(run).divide().stream()
           .map(single -> single.message().toBuilder().setRelayTo(run.getRelayTo()).build())
@@ -65,12 +68,11 @@ public final class Runs {
   }
 
   /**
-   * Divides a run if its receiver does not know runs, or may have to refuse one of its values.
-   * Returns any other request as it is.
+   * Divides a run if its receiver may have to refuse one of its values. Returns any other request
+   * as it is.
    */
-  public static List<GroupRequest> fit(GroupRequest request, boolean takesRuns, int maxValueBytes) {
-    boolean fits = !isRun(request) || (takesRuns && !hasLarger(request, maxValueBytes));
-    return fits ? List.of(request) : divide(request);
+  public static List<GroupRequest> fit(GroupRequest request, int maxValueBytes) {
+    return hasLarger(request, maxValueBytes) ? divide(request) : List.of(request);
   }
 
   private static boolean hasLarger(GroupRequest run, int maxValueBytes) {

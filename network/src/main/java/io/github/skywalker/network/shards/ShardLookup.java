@@ -5,16 +5,12 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks any node for the number of shards in its copy of the catalog. Thread: any. */
 public record ShardLookup(RequestRouter<?> router) {
-  /** The refusal of a cluster that cannot have shards yet. */
-  public static final String NEEDS_FORMAT =
-      "shards need format 7. Upgrade all nodes to version 0.7.0, and finalize the upgrade";
 
   /** Returns the number of shards. The future fails if there are none. */
   CompletableFuture<Integer> count(String name, Duration timeout) {
@@ -33,19 +29,12 @@ public record ShardLookup(RequestRouter<?> router) {
             });
   }
 
-  /** Returns the number of shards, or 0. The future fails if the cluster cannot have shards. */
+  /** Returns the number of shards, or 0. */
   CompletableFuture<Integer> countOrZero(String name, Duration timeout) {
     FeedCall call =
         FeedCall.newBuilder().setList(FeedCall.Listing.newBuilder().setShards(name)).build();
     return router
         .callFeed(FeedCalls.ANY_NODE, call.toByteArray(), ReadConsistency.LOCAL, timeout)
-        .thenApply(bytes -> countIn(FeedCalls.parse(bytes)));
-  }
-
-  private static int countIn(FeedAnswer answer) {
-    if (!answer.hasShards()) {
-      throw new NodeException(Status.CONFLICT, NEEDS_FORMAT);
-    }
-    return answer.getShards();
+        .thenApply(bytes -> FeedCalls.parse(bytes).getShards());
   }
 }

@@ -109,7 +109,7 @@ class CallTest {
     for (ProposeResult result :
         List.of(
             ProposeResult.ofLowVersion("why"),
-            Proposal.SKIPPED_OR_AHEAD,
+            Proposal.SKIPPED,
             Session.UNWANTED,
             ProposeResult.of(Status.UNAVAILABLE, "why"),
             ProposeResult.of(Status.HALTED, "why"),

@@ -39,7 +39,7 @@ final class LostOutputsTest {
 
         @Override
         public void send(Integer node, GroupRequest request) {
-          sent.computeIfAbsent(node, none -> new ArrayList<>()).addAll(Runs.fit(request, false, 0));
+          sent.computeIfAbsent(node, none -> new ArrayList<>()).addAll(Runs.divide(request));
         }
 
         @Override

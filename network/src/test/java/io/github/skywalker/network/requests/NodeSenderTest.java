@@ -90,7 +90,7 @@ final class NodeSenderTest {
       if (isSilent) {
         return;
       }
-      for (GroupRequest request : Runs.fit(whole, false, 0)) {
+      for (GroupRequest request : Runs.divide(whole)) {
         boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
         if (!opens) {
           executed.add((int) request.getValue().byteAt(0));

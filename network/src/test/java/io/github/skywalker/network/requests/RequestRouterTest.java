@@ -58,7 +58,7 @@ final class RequestRouterTest {
 
     @Override
     public void send(String node, GroupRequest request) {
-      sent.addAll(Runs.fit(request, takesRuns, Integer.MAX_VALUE));
+      sent.addAll(takesRuns ? List.of(request) : Runs.divide(request));
     }
 
     @Override

@@ -28,7 +28,7 @@ final class ScriptedNodes implements ClientTransport {
 
     private final Set<Long> attempts = new HashSet<>();
 
-    /** Whether the node greets like version 0.6.0. */
+    /** Whether the node greets like version 0.7.0. */
     boolean isOld;
 
     /** Whether the node answers nothing, and its connections stay open. */
@@ -109,7 +109,7 @@ final class ScriptedNodes implements ClientTransport {
             Hello.newBuilder()
                 .setCard(NodeCard.newBuilder().setClusterId(node.cluster).addAllNodes(peers()))
                 .setMaxValueBytes(1 << 20)
-                .setKeepsAlive(!node.isOld)
+                .setTakesQueryRuns(!node.isOld)
                 .build());
       }
     }

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedSet;
 
@@ -28,8 +27,8 @@ public interface BackupSource {
   /**
    * Reads a piece of a checkpoint; see {@link
    * io.github.skywalker.api.ClusterControl#readCheckpoint}. Also pass the reads of {@link
-   * io.github.skywalker.api.ClusterControl#LOG_FILE} on to the node, or implement {@link
-   * #holdMessages}.
+   * io.github.skywalker.api.ClusterControl#LOG_FILE} on to the node: a backup of groups with
+   * messages needs them.
    *
    * @return the piece; shorter than requested at the end of the file, and empty after it
    */
@@ -58,14 +57,4 @@ public interface BackupSource {
   default boolean isManaged() throws IOException {
     return false;
   }
-
-  /**
-   * Pauses the messages between managed groups; see {@link
-   * io.github.skywalker.api.Catalog#holdMessages}. It is called only if {@link #read} refuses
-   * {@link io.github.skywalker.api.ClusterControl#LOG_FILE}, as nodes do below format 5. The backup
-   * then takes new checkpoints during the pause, and fails after five attempts. If its process
-   * dies, the pause ends after 30 s plus three times its longest checkpoint. Default: does nothing,
-   * so such a backup fails if messages keep flowing.
-   */
-  default void holdMessages(long holder, Duration time) throws IOException {}
 }

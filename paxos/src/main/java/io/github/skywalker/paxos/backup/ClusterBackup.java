@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * BackupManifest#omittedGroups}.
  *
  * <p>The backup of a node of a managed cluster contains the catalog and all its groups. The node
- * reads each group from a node that holds it. If the copies disagree on the messages between their
- * groups, the backup adds their logs up to instances at which they agree.
+ * reads each group from a node that holds it. If groups exchange messages, the backup adds their
+ * logs up to instances at which they agree on these.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least. In a static cluster, it must not be a witness.
@@ -173,8 +173,7 @@ public final class ClusterBackup {
    * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
    *     directory then keeps the other groups.
    * @throws IOException if the directory cannot be used or has too little space, if the {@link
-   *     #base} is no backup, if the copies do not come to agree on their messages, or if the state
-   *     of a group cannot be read; the message names the group
+   *     #base} is no backup, or if the state of a group cannot be read; the message names the group
    */
   public BackupManifest writeTo(Path directory) throws IOException {
     if (base != null) {
@@ -216,7 +215,7 @@ public final class ClusterBackup {
       if (isManaged) {
         ManagedCopy managed = new ManagedCopy(copier, clock, groups, omitted);
         managed.copyAll();
-        new MessageAlignment(source, clock, copier, managed).run();
+        new LogAlignment(copier, managed).run();
         isStatic = CatalogImages.staticGroups(managed.catalog());
       }
       List<Integer> ids = source.groups().stream().filter(isStatic::test).toList();

@@ -12,13 +12,11 @@ import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.storage.disk.PieceStream;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.SuspensionClocks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -26,7 +24,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,33 +202,6 @@ final class GroupCopier {
     return piece.length;
   }
 
-  /** Reads one file of a checkpoint at the source. The last piece fails if the file is damaged. */
-  InputStream openFile(CheckpointManifest manifest, CheckpointManifest.Item item) {
-    int file = manifest.files().indexOf(item) + 1;
-    CRC32C crc = new CRC32C();
-    return new PieceStream(
-        item.size(),
-        offset -> {
-          byte[] piece = read(manifest.group(), manifest.instance(), file, offset, PIECE_BYTES);
-          crc.update(piece);
-          long size = offset + piece.length;
-          if ((piece.length == 0 || size >= item.size())
-              && !item.equals(
-                  new CheckpointManifest.Item(item.name(), size, (int) crc.getValue()))) {
-            throw new UnreadableException(
-                new DamagedException("the file " + item.name() + " is damaged"));
-          }
-          return piece;
-        });
-  }
-
-  /** Makes the node keep a checkpoint for some more time. */
-  void retain(Taken taken) throws IOException {
-    if (taken.instance() > 0) {
-      var unused = read(taken.group(), taken.instance(), 0, 0, 1);
-    }
-  }
-
   /** Makes the node keep the log after a checkpoint for {@link CheckpointWithLog#KEPT_TIME}. */
   void keepLog(Taken taken) throws IOException {
     var unused = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, 0, 0);
@@ -273,7 +243,7 @@ final class GroupCopier {
     return name.matches("log-\\d+" + Pattern.quote(DurableFiles.TEMPORARY_SUFFIX));
   }
 
-  byte[] readManifest(int group, long instance) throws IOException {
+  private byte[] readManifest(int group, long instance) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     byte[] piece;
     do {

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.SortedSet;
 
 /** A source whose checkpoints fail once its {@link BackupSource#stamp} has changed. */
@@ -52,10 +51,5 @@ record GuardedSource(BackupSource source, String stamp) implements BackupSource 
   @Override
   public boolean isManaged() throws IOException {
     return source.isManaged();
-  }
-
-  @Override
-  public void holdMessages(long holder, Duration time) throws IOException {
-    source.holdMessages(holder, time);
   }
 }

@@ -8,8 +8,8 @@ import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.managed.messages.LogCut;
-import io.github.skywalker.paxos.managed.messages.MessageCut;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,13 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Makes the copies in a backup agree on their messages while these keep flowing. It copies the
  * catalog, fixes the ends of all logs, and only then reads them. It adds them to the copies up to a
- * {@link LogCut}. Rule G22. Not thread-safe.
+ * {@link LogCut}. Rules G21, G22. Not thread-safe.
  */
 final class LogAlignment {
   private static final Logger log = LoggerFactory.getLogger(LogAlignment.class);
@@ -43,8 +44,10 @@ final class LogAlignment {
   /** The reason for each group that could not be read in the last round. */
   private final Map<Integer, String> failures = new TreeMap<>();
 
-  /** The groups whose copies are newer than that of the catalog. */
-  private final Set<Integer> late = new TreeSet<>();
+  /**
+   * The groups whose copies are newer than that of the catalog, with the failures of their logs.
+   */
+  private final Map<Integer, String> late = new TreeMap<>();
 
   LogAlignment(GroupCopier copier, ManagedCopy backup) {
     this.copier = copier;
@@ -54,6 +57,9 @@ final class LogAlignment {
   void run() throws IOException {
     for (BackupManifest.Group copy : backup.groups()) {
       beginAfter(copy);
+    }
+    if (tails.values().stream().noneMatch(LogTail::mayDisagree) && backup.fitsCatalog()) {
+      return;
     }
     fixEnds();
     checkPartners();
@@ -100,13 +106,14 @@ final class LogAlignment {
   private Map<Integer, String> obstacles() {
     Map<Integer, String> found = new TreeMap<>(failures);
     found.keySet().retainAll(Sets.union(partners(), backup.missing()));
-    late.forEach(group -> found.put(group, "its node has deleted the log after its checkpoint"));
+    late.forEach(
+        (group, why) -> found.put(group, "the log after its checkpoint cannot be read: " + why));
     return found;
   }
 
   /** Returns the present ids of the groups that another one has named in a step or a table. */
   private Set<Integer> partners() {
-    Map<Integer, Integer> present = MessageCut.presentIds(backup.catalog());
+    Map<Integer, Integer> present = Lineage.presentIds(backup.catalog());
     return tails.values().stream()
         .flatMap(tail -> tail.partners().stream())
         .map(id -> present.getOrDefault(id, id))
@@ -186,24 +193,26 @@ final class LogAlignment {
     }
     LogTail tail = Objects.requireNonNull(tails.get(group));
     Taken source = sources.get(group);
-    if (source != null && source.instance() > 0 && succeeds(request, tail, source)) {
+    if (source != null && source.instance() > 0 && failureOf(request, tail, source) == null) {
       return;
     }
     source = copier.take(group); // The group is new, or it may have moved.
     sources.put(group, source);
-    if (source.instance() > 0 && !succeeds(request, tail, source)) {
+    String failure = source.instance() > 0 ? failureOf(request, tail, source) : null;
+    if (failure != null) {
       copy(source);
-      late.add(group);
+      late.put(group, failure);
     }
   }
 
-  private boolean succeeds(Request request, LogTail tail, Taken source) throws IOException {
+  private @Nullable String failureOf(Request request, LogTail tail, Taken source)
+      throws IOException {
     try {
       request.make(tail, source);
-      return true;
+      return null;
     } catch (UnreadableException failed) {
       log.debug("The log of {} cannot be read.", backup.describe(source.group()), failed);
-      return false;
+      return ExceptionText.rawMessage(failed);
     }
   }
 

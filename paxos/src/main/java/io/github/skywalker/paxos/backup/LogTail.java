@@ -64,6 +64,9 @@ final class LogTail {
   private long bytes;
   private boolean hasMessages;
 
+  /** Whether the copy has a log, whose messages only the machines can compute. */
+  private final boolean hidesMessages;
+
   /** Begins after a copy, whose messages are given. */
   LogTail(GroupCopier copier, int group, SavedMessages copy) throws IOException {
     this.copier = copier;
@@ -73,6 +76,7 @@ final class LogTail {
     this.upTo = base;
     this.file = copier.temporaryLogOf(group);
     this.hasMessages = !copy.isEmpty();
+    this.hidesMessages = copy.hasLog();
     copy.image().getSentList().stream()
         .filter(SentMessages::hasBound)
         .forEach(sent -> partners.add(sent.getBound()));
@@ -90,6 +94,11 @@ final class LogTail {
 
   boolean hasMessages() {
     return hasMessages;
+  }
+
+  /** Whether the group may have exchanged a message that the copy of another group lacks. */
+  boolean mayDisagree() {
+    return hasMessages || hidesMessages;
   }
 
   Set<Integer> partners() {

@@ -6,17 +6,15 @@ import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
-import io.github.skywalker.paxos.managed.messages.MessageCut;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
-import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +45,7 @@ final class ManagedCopy {
   private final Map<Integer, String> names = new TreeMap<>();
 
   private CatalogImage catalog = CatalogImage.getDefaultInstance();
-  private int deletions;
+  private boolean hasSeenDeletion;
 
   /** The copies after which the nodes keep their logs. */
   private final Map<Integer, Taken> withMessages = new TreeMap<>();
@@ -118,9 +116,7 @@ final class ManagedCopy {
       discard(ended);
     }
     omitted.keySet().retainAll(names.keySet());
-    if (!isFirst && hasDeletedSince(before)) {
-      deletions++;
-    }
+    hasSeenDeletion |= !isFirst && hasDeletedSince(before);
   }
 
   private boolean recoversWanted(CatalogGroup row) {
@@ -133,7 +129,7 @@ final class ManagedCopy {
     return !IntStream.concat(
             before.getGroupsList().stream().mapToInt(CatalogGroup::getId),
             IntStream.range(before.getNextGroup(), catalog.getNextGroup()))
-        .allMatch(MessageCut.presentIds(catalog)::containsKey);
+        .allMatch(Lineage.presentIds(catalog)::containsKey);
   }
 
   /**
@@ -187,20 +183,6 @@ final class ManagedCopy {
     }
   }
 
-  /** Whether the nodes and the source serve logs, as they do from format 5 on. */
-  boolean readsLogs() throws IOException {
-    BackupManifest.Group copy = Objects.requireNonNull(copied.get(Catalog.GROUP));
-    try {
-      copier.keepLog(new Taken(Catalog.GROUP, copy.instance(), copy.taken()));
-      return true;
-    } catch (UnreadableException failed) {
-      log.info(
-          "The backup cannot read logs, and may pause the messages: {}",
-          ExceptionText.rawMessage(failed));
-      return false;
-    }
-  }
-
   /** Leaves a group out, so that the backup is incomplete. */
   void omit(int group, String reason) throws IOException {
     discard(group);
@@ -221,9 +203,15 @@ final class ManagedCopy {
     return catalog;
   }
 
-  /** Returns how many copies of the catalog have shown further deletions. */
-  int deletions() {
-    return deletions;
+  /**
+   * Whether the copy of the catalog fits all other copies: no group has ended, and no recovery is
+   * open.
+   */
+  boolean fitsCatalog() {
+    return !hasSeenDeletion
+        && missing().isEmpty()
+        && catalog.getGroupsList().stream()
+            .allMatch(row -> !has(row.getId()) || Lineage.isKnown(row));
   }
 
   /** Returns the copies, without that of the catalog. */

@@ -6,7 +6,6 @@ import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -95,11 +94,6 @@ final class NodeSource implements BackupSource, CallClock.Owner {
                     length)
             : node.control().readCheckpoint(group, instance, file, offset, length),
         READ_SECONDS);
-  }
-
-  @Override
-  public void holdMessages(long holder, Duration time) throws IOException {
-    await(node.control().catalog().holdMessages(holder, time), READ_SECONDS);
   }
 
   private <T> T await(CompletableFuture<T> future, long seconds) throws IOException {

@@ -27,12 +27,10 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
-import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
 import io.github.skywalker.proto.Purpose;
 import io.github.skywalker.util.CallbackFuture;
 import io.github.skywalker.util.Labeling;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -126,7 +124,7 @@ final class CatalogCalls implements Catalog {
   private CompletableFuture<Integer> submit(
       String name, Purpose purpose, String type, int replicas) {
     return access
-        .loaded() // The command depends on the format of the cluster.
+        .loaded() // The command names the nodes that are down.
         .thenCompose(
             loaded -> access.submit(GroupCreation.command(view, name, purpose, type, replicas, 0)))
         .thenCompose(created -> newGroups.created(created.getGroup()));
@@ -221,20 +219,7 @@ final class CatalogCalls implements Catalog {
   public CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
     CatalogGroup.Builder asked = CatalogGroup.newBuilder().setName(GroupCreation.checkName(name));
     zone.ifPresent(given -> asked.setPreferredZone(Catalog.checkName("the name of a zone", given)));
-    return toUser(
-        access
-            .loaded()
-            .thenRun(() -> requireFormat4("a preferred zone"))
-            .thenCompose(
-                possible -> runForEach(asked.build(), CatalogCommand.Builder::setPreferZone)));
-  }
-
-  private void requireFormat4(String feature) {
-    if (!view.hasFormat(4)) {
-      throw new NodeException(
-          Status.CONFLICT,
-          feature + " needs format 4. Upgrade all nodes, and finalize the upgrade");
-    }
+    return toUser(runForEach(asked.build(), CatalogCommand.Builder::setPreferZone));
   }
 
   @Override
@@ -315,7 +300,6 @@ final class CatalogCalls implements Catalog {
 
   /** Checks the conditions that are not in the catalog. {@link ManualMove} checks the others. */
   private void requirePossible(MoveReplica move) {
-    requireFormat4("a manual move");
     CatalogGroup group = view.catalog().group(move.getName());
     int to = move.getTo();
     if (group == null) {
@@ -427,19 +411,6 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<LostMessages> lostMessages() {
     return toUser(losses.run());
-  }
-
-  @Override
-  public CompletableFuture<Void> holdMessages(long holder, Duration time) {
-    if (time.isNegative() || time.compareTo(MAX_HOLD_TIME) > 0) {
-      throw new IllegalArgumentException(
-          "Messages can be held for 0 to " + MAX_HOLD_TIME.toMinutes() + " minutes; got " + time);
-    }
-    return view.hasFormat(4)
-        ? run(
-            CatalogCommand.newBuilder()
-                .setHold(MessageHold.newBuilder().setHolder(holder).setMillis(time.toMillis())))
-        : CompletableFuture.completedFuture(null);
   }
 
   @Override

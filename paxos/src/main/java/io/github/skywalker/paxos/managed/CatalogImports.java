@@ -42,8 +42,7 @@ public final class CatalogImports {
           "This node has no group type \"" + step.getType() + "\"; its types are " + types);
     }
     return access
-        .loaded()
-        .thenCompose(loaded -> access.catchUp())
+        .catchUp()
         .thenApply(applied -> new CatalogCommands(view.catalog()).plan(command(step).getCreate()));
   }
 
@@ -56,9 +55,6 @@ public final class CatalogImports {
   }
 
   private CatalogCommand.Builder command(ImportStep step) {
-    if (!view.hasFormat(8)) {
-      throw new NodeException(Status.CONFLICT, NEEDS_FORMAT);
-    }
     CatalogCommand.Builder command =
         GroupCreation.command(
             view,

@@ -193,10 +193,10 @@ final class GroupEndings {
                   : ""));
     }
     RecoverGroup.Builder recovery =
-        RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
-    if (view.hasFormat(4)) {
-      recovery.setUpTo(newest.getUpTo());
-    }
+        RecoverGroup.newBuilder()
+            .setGroup(group)
+            .setNode(newest.getNode())
+            .setUpTo(newest.getUpTo());
     return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
   }
 
@@ -240,14 +240,14 @@ final class GroupEndings {
     if (rows.isEmpty() && deleted != null) {
       return awaitDeletion(name, deleted);
     }
-    boolean areShards = !rows.isEmpty() && !rows.get(0).getName().equals(name);
-    if (rows.isEmpty() || (areShards && !view.hasFormat(7))) {
+    if (rows.isEmpty()) {
       throw new NodeException(
           Status.INVALID_NODE,
           meaning == Meaning.SHARDS
               ? "the cluster has no shards with the name \"" + name + "\""
               : CatalogCommands.noGroup(name));
     }
+    boolean areShards = !rows.get(0).getName().equals(name);
     if (areShards && meaning != Meaning.SHARDS) {
       rows.forEach(row -> requireMarked(name, row));
     }

@@ -112,8 +112,7 @@ final class ManagedHealth implements HealthCheck.Managed {
     Stream.of(
             isConverting ? management.whyNotStarted() : null,
             parts.outages().held(),
-            parts.registration().warning(),
-            parts.holds().warning(clock.nanos()))
+            parts.registration().warning())
         .forEach(why -> found.add(why, Catalog.GROUP));
     FailedReplicas.report(view.catalog()).forEach((group, why) -> found.add(why, group));
     Stream.concat(parts.typeVersions().warnings().stream(), parts.removal().warning().stream())

@@ -23,7 +23,6 @@ import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.couriers.Couriers;
 import io.github.skywalker.paxos.managed.messages.LossSurvey;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
-import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.paxos.managed.moves.Planner;
 import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
@@ -100,9 +99,8 @@ public final class ManagedNode {
 
     Tasks tasks =
         new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon, resources.labels());
-    MessageHolds holds = new MessageHolds(view, tasks, access);
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
-    Couriers couriers = new Couriers(resources, view, access, holds, betweenGroups);
+    Couriers couriers = new Couriers(resources, view, access, betweenGroups);
     Outages outages = new Outages(view, options);
     TypeVersions typeVersions = new TypeVersions(view, facts.peers());
     Planner planner =
@@ -145,7 +143,6 @@ public final class ManagedNode {
             machine,
             view,
             feedRequests,
-            holds,
             couriers,
             routers,
             votes,

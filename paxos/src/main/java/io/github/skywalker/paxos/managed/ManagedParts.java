@@ -7,7 +7,6 @@ import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.couriers.Couriers;
-import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.paxos.managed.moves.Planner;
 import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
@@ -24,7 +23,6 @@ record ManagedParts(
     CatalogMachine machine,
     ClusterView view,
     FeedRequests feedRequests,
-    MessageHolds holds,
     Couriers couriers,
     NodeRouters routers,
     FormerVotes votes,

@@ -19,7 +19,6 @@ import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
 import io.github.skywalker.paxos.managed.catalog.Tasks;
 import io.github.skywalker.paxos.managed.couriers.Couriers;
-import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.managed.moves.Outages;
 import io.github.skywalker.paxos.managed.moves.Planner;
 import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
@@ -80,7 +79,6 @@ final class ManagementLoop {
   private final ClusterView view;
   private final Executor heartbeatLoop;
   private final FeedRequests feedRequests;
-  private final MessageHolds holds;
   private final Couriers couriers;
   private final NodeRouters routers;
   private final FormerVotes votes;
@@ -130,7 +128,6 @@ final class ManagementLoop {
     this.heartbeatLoop = resources.loops().ofHeartbeats();
     this.view = parts.view();
     this.feedRequests = parts.feedRequests();
-    this.holds = parts.holds();
     this.couriers = parts.couriers();
     this.routers = parts.routers();
     this.votes = parts.votes();
@@ -266,7 +263,6 @@ final class ManagementLoop {
       if (registration.isSettled()) {
         arrival.check(now);
       }
-      holds.check(catalog.view().leads(), now);
       couriers.check();
       feedRequests.watches.checkAdditions();
       planner.check(outages.check(now), now);

@@ -78,15 +78,15 @@ final class Registration {
       tasks.run(
           Tasks.REGISTER,
           "Registering this node in the catalog",
-          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(wanted())));
-    } else if (row.getDeparture() != departure && view.hasFormat(6)) {
+          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(self)));
+    } else if (row.getDeparture() != departure) {
       CatalogPlan.Builder plan = CatalogPlan.newBuilder();
       plan.addDeparturesBuilder().setMember(self.getMember()).setDeparture(departure);
       tasks.run(
           Tasks.REGISTER,
           "Reporting to the catalog whether this node stays",
           () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
-    } else if (view.hasFormat(4) && !isReported(row, room())) {
+    } else if (!isReported(row, room())) {
       CatalogNode space = room();
       tasks.run(
           Tasks.REGISTER,
@@ -99,11 +99,10 @@ final class Registration {
   }
 
   private CatalogNode room() {
-    boolean reportsFiles = lacksFiles && view.hasFormat(6);
     return CatalogNode.newBuilder()
         .setMember(self.getMember())
-        .setLacksSpace(lacksSpace || reportsFiles)
-        .setLacksFiles(reportsFiles)
+        .setLacksSpace(lacksSpace || lacksFiles)
+        .setLacksFiles(lacksFiles)
         .build();
   }
 
@@ -113,7 +112,7 @@ final class Registration {
   }
 
   private void reportMachines(CatalogNode row) {
-    List<TypeMachines> changed = view.hasFormat(5) ? versions.unreported(row) : List.of();
+    List<TypeMachines> changed = versions.unreported(row);
     if (changed.isEmpty()) {
       tasks.settled(Tasks.REGISTER);
       return;
@@ -126,10 +125,6 @@ final class Registration {
         () -> catalog.submit(CatalogCommand.newBuilder().setMachines(machines)));
   }
 
-  private PlacedNode wanted() {
-    return self.toBuilder().setEphemeral(self.getEphemeral() && view.hasFormat(6)).build();
-  }
-
   /** Whether the catalog describes this process, and gives it replicas unless it is drained. */
   boolean isSettled() {
     CatalogNode row = view.catalog().node(view.self());
@@ -138,7 +133,7 @@ final class Registration {
 
   private boolean isCurrent(CatalogNode row) {
     return row.getMember().equals(self.getMember())
-        && row.getEphemeral() == wanted().getEphemeral()
+        && row.getEphemeral() == self.getEphemeral()
         && row.getZone().equals(self.getZone())
         && (row.getState() == CatalogNode.State.ACTIVE
             || row.getState() == CatalogNode.State.DRAINING);
@@ -180,14 +175,8 @@ final class Registration {
     }
   }
 
-  /**
-   * Returns why this node gets no further replicas, or keeps them; null if neither. Thread: any.
-   */
+  /** Returns why this node gets no further replicas; null if it gets some. Thread: any. */
   @Nullable String warning() {
-    if (self.getEphemeral() && !view.hasFormat(6) && view.catalog().node(view.self()) != null) {
-      return "this ephemeral node cannot move its replicas away when it closes, because that needs"
-          + " format 6. Upgrade all nodes, and finalize the upgrade";
-    }
     if (lacksFiles) {
       return "this node takes no further replicas, because its process is near its limit of open"
           + " files. Raise the limit (ulimit -Hn, or LimitNOFILE in the systemd unit), or lower"

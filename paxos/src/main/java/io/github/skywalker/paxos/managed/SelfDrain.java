@@ -61,7 +61,7 @@ final class SelfDrain {
 
   /** Completes when the node may close; at once unless it is ephemeral. Thread: any. */
   CompletableFuture<Void> begin() {
-    if (!options.ephemeral() || !view.hasFormat(6)) {
+    if (!options.ephemeral()) {
       ended.complete(null);
     } else if (hasBegun.compareAndSet(false, true)) {
       long now = clock.nanos();

@@ -21,16 +21,19 @@ import io.github.skywalker.api.LostMessages.Side;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.paxos.CorrespondentMachine;
+import io.github.skywalker.paxos.HookedWorld;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.Wait;
 import io.github.skywalker.paxos.group.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.MessageCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +47,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and recoveries of groups that exchange messages. */
 @Tag("extended")
@@ -56,17 +57,15 @@ final class MessageBackupTest {
   private ManagedCluster cluster;
   private Node node;
 
-  /** Whether the source refuses logs, like a node below format 5. */
-  private boolean isOld;
+  /** Whether the network loses the deliveries of messages. */
+  private boolean holdsMessages;
 
   /** A node that is disturbed before the checkpoints of a backup. */
   private final class Source implements BackupSource, CallClock.Owner {
     final NodeSource real = new NodeSource(node);
     IntConsumer beforeCheckpoint = group -> {};
     IntConsumer beforeLog = group -> {};
-    boolean canHold = true;
-    boolean isHeld;
-    boolean wasHeld;
+    boolean servesLogs = true;
 
     /** Runs a step before the first checkpoint of a group. */
     Source before(String name, Runnable step) {
@@ -110,21 +109,12 @@ final class MessageBackupTest {
     @Override
     public byte[] read(int group, long instance, int file, long offset, int length)
         throws IOException {
-      if (file == ClusterControl.LOG_FILE && isOld) {
+      if (file == ClusterControl.LOG_FILE && !servesLogs) {
         throw new IOException("there is no file " + file);
       } else if (file == ClusterControl.LOG_FILE && length > 0) {
         beforeLog.accept(group);
       }
       return real.read(group, instance, file, offset, length);
-    }
-
-    @Override
-    public void holdMessages(long holder, Duration time) throws IOException {
-      if (canHold) {
-        real.holdMessages(holder, time);
-        isHeld = !time.isZero();
-        wasHeld = true;
-      }
     }
   }
 
@@ -136,11 +126,24 @@ final class MessageBackupTest {
   private void start(int nodes, String... groups) throws IOException {
     cluster = new ManagedCluster(directory.resolve("former"), nodes);
     cluster.managedOptions = CorrespondentMachine::addType;
+    for (int place = 0; place < nodes; place++) {
+      HookedWorld world = new HookedWorld();
+      world.loses = message -> holdsMessages && isDelivery(message);
+      cluster.worlds.put(place, world);
+    }
     node = cluster.startFirst(nodes).node(0);
     node.ready().join();
     for (String name : groups) {
       create(name, 1);
     }
+  }
+
+  private static boolean isDelivery(Envelope message) {
+    return message.getRequests().getRequestsList().stream()
+        .anyMatch(
+            request ->
+                request.getKind() == GroupRequest.Kind.FEED_CALL
+                    && request.getValue().byteAt(0) >> 3 == MessageCall.DELIVER_FIELD_NUMBER);
   }
 
   private Catalog catalog() {
@@ -157,8 +160,6 @@ final class MessageBackupTest {
   private void backUpAndRestore(Source source) throws IOException {
     Path backup = directory.resolve("backup");
     ClusterBackup.of(source).writeTo(backup);
-    assertFalse(source.isHeld);
-    assertTrue(isOld || !source.wasHeld);
     try (Stream<Path> files = Files.list(backup)) {
       assertEquals(
           Set.of(backup.resolve("groups"), backup.resolve(BackupManifest.FILE)),
@@ -185,55 +186,44 @@ final class MessageBackupTest {
     assertEquals(texts(node, sender, "sent"), texts(node, sender, "EXECUTED"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void steadyMessagesInARingAreExecutedOnceAfterARestore(boolean old) throws IOException {
-    isOld = old;
+  @Test
+  void steadyMessagesInARingAreExecutedOnceAfterARestore() throws IOException {
     start(3, "a", "b", "c");
     Map<String, String> ring = new TreeMap<>(Map.of("a", "b", "b", "c", "c", "a"));
     ring.forEach((sender, target) -> tell(node, sender, "flow " + target));
     ClusterBackup.of(node).writeTo(directory.resolve("backup")); // The next one replaces it.
     Source source = new Source();
-    source.beforeCheckpoint =
-        group -> {
-          if (!source.isHeld) {
-            ring.keySet().forEach(this::awaitMoreReplies);
-          }
-        };
+    source.beforeCheckpoint = group -> ring.keySet().forEach(this::awaitMoreReplies);
     source.beforeLog = source.beforeCheckpoint;
     backUpAndRestore(source);
-    assertEquals(old, source.wasHeld);
     ring.forEach(this::assertExactlyOnce);
   }
 
   @Test
-  void copiesThatAgreeNeedNoPause() throws IOException {
+  void anAnsweredMessageIsNotRepeatedAfterARestore() throws IOException {
     start(1, "a", "b");
     exchange(node, "a", "b", "first");
-    Source source = new Source();
-    backUpAndRestore(source);
-    assertFalse(source.wasHeld);
+
+    backUpAndRestore(new Source());
     assertExactlyOnce("a", "b");
   }
 
   @Test
-  void aBackupWithoutLogsFailsIfTheMessagesDoNotPause() throws IOException {
-    isOld = true;
+  void onlyGroupsWithMessagesNeedASourceThatServesLogs() throws IOException {
     start(1, "a", "b");
-    tell(node, "a", "flow b");
     Source source = new Source();
-    source.canHold = false;
-    source.beforeCheckpoint = group -> awaitMoreReplies("a");
+    source.servesLogs = false;
+    assertEquals(3, ClusterBackup.of(source).writeTo(directory.resolve("first")).groups().size());
+
+    exchange(node, "a", "b", "first");
+
     assertRefused(
-        "could lose or repeat messages between groups: the messages have not paused",
+        "the log after its checkpoint cannot be read: there is no file",
         () -> backUpAndRestore(source));
-    assertFalse(Files.exists(directory.resolve("backup")));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aNewGroupJoinsTheBackupIfACopyDependsOnIt(boolean old) throws IOException {
-    isOld = old;
+  @Test
+  void aNewGroupJoinsTheBackupIfACopyDependsOnIt() throws IOException {
     start(1, "a");
     backUpAndRestore(
         new Source()
@@ -248,10 +238,8 @@ final class MessageBackupTest {
     assertRefused("no group with the name", () -> catalog().findGroup("unrelated").join());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theLastMessageOfAGroupThatIsDeletedMeanwhileIsKept(boolean old) throws IOException {
-    isOld = old;
+  @Test
+  void theLastMessageOfAGroupThatIsDeletedMeanwhileIsKept() throws IOException {
     start(1, "heir", "closed");
     backUpAndRestore(
         new Source()
@@ -272,11 +260,8 @@ final class MessageBackupTest {
     Wait.seconds(30).until(() -> node.feeds().group(sender).status().join().unanswered().isEmpty());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aTargetThatIsDeletedAfterItsCopyIsNotRestoredWithoutItsMessages(boolean old)
-      throws IOException {
-    isOld = old;
+  @Test
+  void aTargetThatIsDeletedAfterItsCopyIsNotRestoredWithoutItsMessages() throws IOException {
     start(1, "target", "sender");
     backUpAndRestore(new Source().before("sender", () -> exchangeAndDelete("sender", "target")));
     assertEquals(List.of("late"), texts(node, "sender", "EXECUTED"));
@@ -284,27 +269,23 @@ final class MessageBackupTest {
   }
 
   @Test
-  void aTargetThatIsDeletedWhileCopiesAreReplacedIsNotRestoredEither() throws IOException {
-    isOld = true;
+  void aTargetThatIsDeletedWhileLogsAreReadIsNotRestoredWithoutItsMessages() throws IOException {
     start(1, "target", "sender", "other");
     exchange(node, "sender", "other", "early");
     Source source = new Source();
-    source.canHold = false;
-    source.before(
-        "other",
-        () -> {
+    source.beforeLog =
+        group -> {
+          source.beforeLog = later -> {};
           exchange(node, "sender", "other", "first");
-          source.before("sender", () -> exchangeAndDelete("sender", "target"));
-        });
+          exchangeAndDelete("sender", "target");
+        };
     backUpAndRestore(source);
     assertEquals(List.of("early", "first", "late"), texts(node, "sender", "EXECUTED"));
     assertRefused("no group with the name", () -> catalog().findGroup("target").join());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept(boolean old) throws IOException {
-    isOld = old;
+  @Test
+  void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept() throws IOException {
     start(1, "target");
     int failing = create("failing", 1);
     backUpAndRestore(
@@ -424,11 +405,9 @@ final class MessageBackupTest {
     start(3, "a");
     create("b", 3);
     exchange(node, "a", "b", "first");
-    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join(); // The sender keeps its binding.
     catalog().deleteGroup("b").join();
     create("b", 3);
     tell(node, "a", "send b second");
-    catalog().holdMessages(1, Duration.ZERO).join();
     exchange(node, "a", "b", "third");
     assertEquals(List.of("second", "third"), texts(node, "b", "got"));
   }
@@ -441,31 +420,16 @@ final class MessageBackupTest {
     var unused = node.propose(failing, bytes("fail"));
     Wait.seconds(30).until(() -> LocalReplica.of(node, failing).report().haltReason().isPresent());
     tell(node, "a", "send b offered");
-    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join();
     catalog().deleteGroup("b").join();
     create("b", 1);
     tell(node, "a", "send b second");
-    catalog().holdMessages(1, Duration.ZERO).join();
     exchange(node, "a", "b", "third");
     assertEquals(List.of("second", "third"), texts(node, "b", "got"));
     assertEquals(List.of("first", "second", "third"), texts(node, "a", "EXECUTED"));
   }
 
   @Test
-  void aHoldThatIsNotEndedExpires() throws IOException {
-    start(1, "a", "b");
-    assertRefused("0 to 60 minutes", () -> catalog().holdMessages(1, Duration.ofHours(2)).join());
-    Duration time = Duration.ofMillis(500);
-    long began = TestBed.current().clock().nanos();
-    catalog().holdMessages(1, time).join();
-    exchange(node, "a", "b", "late");
-    assertTrue(TestBed.current().clock().nanos() - began >= time.toNanos());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aRecoveryReportsItsLostMessagesAndRepeatsNone(boolean old) throws IOException {
-    isOld = old;
+  void aRecoveryReportsItsLostMessagesAndRepeatsNone() throws IOException {
     start(5);
     cluster.awaitSettled(0, layout -> layout.groups().get(0).replicas().size() == 5);
     catalog().pauseMoves().join();
@@ -481,15 +445,13 @@ final class MessageBackupTest {
     exchange(node, "p", "r", "kept");
 
     // The survivor has a message whose delivery it misses.
-    for (int member : members) {
-      cluster.catalog(member).holdMessages(1, Catalog.MAX_HOLD_TIME).join();
-    }
+    holdsMessages = true;
     tell(node, "r", "send p waiting");
     LocalReplica.of(cluster.node(members.get(0)), former)
         .readBarrier(ReadConsistency.LINEARIZABLE)
         .join();
     cluster.stop(members.get(0));
-    catalog().holdMessages(1, Duration.ZERO).join();
+    holdsMessages = false;
     exchange(node, "r", "p", "lost-1");
     exchange(node, "r", "p", "lost-2");
     exchange(node, "p", "r", "lost");
@@ -504,7 +466,7 @@ final class MessageBackupTest {
                     .anyMatch(outage -> outage.survivor() == cluster.id(members.get(0))));
 
     // The waiting message stays until the restore, which must still know its former sender.
-    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join();
+    holdsMessages = true;
     catalog().recoverGroup(former).join();
     LostMessages lost =
         new LostMessages(

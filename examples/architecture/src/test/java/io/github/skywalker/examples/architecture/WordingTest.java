@@ -92,11 +92,9 @@ class WordingTest {
   }
 
   @Test
-  void onlyReleasedCallsAndOldClientsNeedAParser() throws IOException {
+  void onlyReleasedCallsNeedAParser() throws IOException {
     assertEquals(Set.of("CatalogCalls"), classesWith(Pattern.compile("Labeling(\\.|::)\\w")));
     assertEquals(Set.of(), classesWith(Pattern.compile("\\.withNames\\(|::withNames")));
-    assertEquals(
-        Set.of("MachineExceptions", "ClientConnection"),
-        classesWith(Pattern.compile("WireText(\\.|::)\\w")));
+    assertEquals(Set.of("MachineExceptions"), classesWith(Pattern.compile("WireText(\\.|::)\\w")));
   }
 }

@@ -12,16 +12,21 @@ import static io.github.skywalker.machine.rocksdb.ReleasedSites.get;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.machine.rocksdb.ReleasedSites.Site;
+import io.github.skywalker.paxos.backup.BackupSource;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Writes the input of {@link ReleasedSitesTest}: the data directories of {@link ReleasedSites}, a
@@ -111,13 +116,62 @@ final class ReleasedSitesWriter {
   }
 
   private void backUpWithWaitingMessages() throws Exception {
-    get(sites.catalog(EAST).holdMessages(1, Catalog.MAX_HOLD_TIME));
+    BackupSource source = new EarlyTarget();
+    ClusterBackup.of(source).writeTo(directory.resolve(BACKUP));
+    sites.stop(WEST);
     send(3, 4);
-    ClusterBackup.of(sites.node(EAST)).writeTo(directory.resolve(BACKUP));
+    ClusterBackup.of(source).writeTo(directory.resolve(BACKUP));
     describe(BACKUP, 2);
-    get(sites.catalog(EAST).holdMessages(1, Duration.ZERO));
+    sites.start(WEST);
     await(() -> sites.backlog(EAST) == 0);
     commit();
+  }
+
+  /** Repeats the first answers of the target, so that a second backup succeeds while it is down. */
+  private final class EarlyTarget implements BackupSource {
+    private final int target;
+    private final Map<Integer, Catalog.Taken> taken = new HashMap<>();
+    private final Map<List<Number>, byte[]> piecesOfTarget = new HashMap<>();
+
+    EarlyTarget() throws Exception {
+      this.target = sites.id(EAST, TARGET);
+    }
+
+    @Override
+    public boolean isManaged() {
+      return true;
+    }
+
+    @Override
+    public String clusterName() {
+      return sites.node(EAST).clusterName();
+    }
+
+    @Override
+    public SortedSet<Integer> groups() {
+      return sites.node(EAST).groups();
+    }
+
+    @Override
+    public long checkpoint(int group) {
+      if (group != target || !taken.containsKey(group)) {
+        taken.put(group, sites.catalog(EAST).checkpoint(group).join());
+      }
+      return taken.get(group).instance();
+    }
+
+    @Override
+    public byte[] read(int group, long instance, int file, long offset, int length) {
+      Supplier<byte[]> piece =
+          () ->
+              sites
+                  .catalog(EAST)
+                  .readCheckpoint(group, taken.get(group), file, offset, length)
+                  .join();
+      return group == target
+          ? piecesOfTarget.computeIfAbsent(List.of(file, offset, length), first -> piece.get())
+          : piece.get();
+    }
   }
 
   /** Stops all nodes. The sender has no majority any more when the target executes the message. */

@@ -60,8 +60,7 @@ final class AuditLog {
         var unused = isRunning(new Series(caller, "backup"));
         yield false;
       }
-      case "/backup/checkpoint", "/backup/piece", "/backup/hold" ->
-          isRunning(new Series(caller, "backup"));
+      case "/backup/checkpoint", "/backup/piece" -> isRunning(new Series(caller, "backup"));
       case "/feed/events" ->
           isRunning(new Series(caller, "events of " + given.get("group")))
               && given.containsKey("after")

@@ -9,7 +9,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.operations.Request;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,17 +100,6 @@ record BackupRoutes(Node node) {
             node.control()
                 .importStep(step)
                 .thenApply(result -> new Response(OK, "application/octet-stream", result)));
-  }
-
-  CompletableFuture<Response> hold(Parameters given) {
-    long holder = given.longNumber("holder");
-    long millis = given.longNumber("millis");
-    return orRefusal(
-        () ->
-            node.control()
-                .catalog()
-                .holdMessages(holder, Duration.ofMillis(millis))
-                .thenApply(done -> Response.json(OK, Map.of("millis", millis))));
   }
 
   CompletableFuture<Response> lostMessages() {

@@ -302,7 +302,6 @@ final class Routes {
       case "/backup/piece" -> backups.piece(given);
       case "/backup/outages" -> backups.outages();
       case "/backup/recover" -> backups.recover(given);
-      case "/backup/hold" -> backups.hold(given);
       case "/backup/lost-messages" -> backups.lostMessages();
       default -> done(notFound());
     };

@@ -157,11 +157,6 @@ public final class ClusterView {
     return row != null && row.getEphemeral();
   }
 
-  /** Whether all nodes know the commands and fields of the catalog that a format has added. */
-  public boolean hasFormat(int format) {
-    return resources.storage().directory().finalizedFormat() >= format;
-  }
-
   /** Returns the last instance of the catalog that this node has executed. */
   public long catalogUpTo() {
     Group own = local(Catalog.GROUP);

@@ -39,7 +39,7 @@ public record FactsInCatalog(ClusterView view) implements CatalogFacts {
 
   @Override
   public boolean knowsVersions(int group) {
-    return view.hasFormat(5) && view.catalog().group(group) != null;
+    return view.catalog().group(group) != null;
   }
 
   @Override

@@ -1,10 +1,7 @@
 package io.github.skywalker.paxos.managed.catalog;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Shard;
-import io.github.skywalker.api.Status;
-import io.github.skywalker.network.shards.ShardLookup;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.Purpose;
@@ -18,24 +15,20 @@ public final class GroupCreation {
    *
    * @param purpose with {@code SHARD}, the name is that of one shard, and all shards are created
    * @param limit the limit for clients, or 0
-   * @throws NodeException if the group is a shard, and the cluster cannot have any yet
    */
   public static CatalogCommand.Builder command(
       ClusterView view, String name, Purpose purpose, String type, int replicas, int limit) {
     boolean isLikeShard = Shard.ofGroup(name).isPresent();
     boolean isSingle = isLikeShard && purpose == Purpose.SINGLE;
-    if (!view.hasFormat(7) && isLikeShard && !isSingle && view.catalog().group(name) == null) {
-      throw new NodeException(Status.CONFLICT, ShardLookup.NEEDS_FORMAT);
-    }
     CreateGroup.Builder create =
         CreateGroup.newBuilder()
             .setName(checkName(name))
             .setType(type)
             .setReplicas(checkReplicas(replicas))
             .setLimit(limit)
-            .setKnowsShards(view.hasFormat(7) && !isSingle)
-            .setPurpose(isLikeShard && view.hasFormat(8) ? purpose : Purpose.UNSTATED)
-            .setNeedsRoom(view.hasFormat(6));
+            .setKnowsShards(!isSingle)
+            .setPurpose(isLikeShard ? purpose : Purpose.UNSTATED)
+            .setNeedsRoom(true);
     view.catalog()
         .nodes()
         .map(node -> node.getMember().getNode())

@@ -5,7 +5,11 @@ import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.MessageHold;
 import java.util.Map;
 
-/** Executes the command that pauses messages. Deterministic. Thread: apply loop. */
+/**
+ * Executes the command with which releases up to 0.8.0 pause messages. The state keeps the holds,
+ * because they decide the results of later commands. They pause nothing. Deterministic. Thread:
+ * apply loop.
+ */
 final class HoldCommand {
   static final int MAX_HOLDS = 16;
 

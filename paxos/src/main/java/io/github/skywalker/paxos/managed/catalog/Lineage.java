@@ -3,7 +3,10 @@ package io.github.skywalker.paxos.managed.catalog;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.Recovery;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -49,6 +52,15 @@ public final class Lineage {
       }
     }
     return id;
+  }
+
+  /** Returns the present id for each id that a group of a catalog has had. */
+  public static Map<Integer, Integer> presentIds(CatalogImage catalog) {
+    Map<Integer, Integer> present = new HashMap<>();
+    for (CatalogGroup row : catalog.getGroupsList()) {
+      ids(row).forEach(id -> present.put(id, row.getId()));
+    }
+    return present;
   }
 
   /** Returns the present id and all former ones. */

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class ShardNames {
   private ShardNames() {}
 
-  /** Returns the numbers that the shards with a name have. Only format 6 can leave several. */
+  /**
+   * Returns the numbers that the shards with a name have. Groups from before format 7 may have
+   * several.
+   */
   public static List<Integer> countsOf(CatalogState state, String name) {
     return state
         .shardsOf(name)

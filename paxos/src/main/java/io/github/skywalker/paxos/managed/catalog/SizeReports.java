@@ -99,7 +99,6 @@ public final class SizeReports {
     CatalogState state = view.catalog();
     CatalogNode row = state.node(view.self());
     if (row == null
-        || !view.hasFormat(4)
         || tasks.isBusy(Tasks.SIZES)
         || (row.hasDisk() && checkedAt != null && now - checkedAt < periodNanos)) {
       return;

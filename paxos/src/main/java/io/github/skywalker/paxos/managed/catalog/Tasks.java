@@ -33,7 +33,6 @@ public final class Tasks {
   public static final int REGISTER = -2;
   public static final int LIST = -3;
   static final int SIZES = -4;
-  public static final int HOLDS = -5;
   public static final int ARRIVAL = -6;
   public static final int FORGET = -7;
 

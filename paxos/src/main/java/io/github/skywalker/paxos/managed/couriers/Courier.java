@@ -183,12 +183,6 @@ final class Courier {
                         .setUpTo(sent.getAnswered())
                         .build());
     int version = requiredVersion(sent, 0);
-    if (version > 0 && !view.hasFormat(5)) { // An older target would ignore the version.
-      return CompletableFuture.failedFuture(
-          new NodeException(
-              Status.UNAVAILABLE,
-              "a message that requires a version needs format 5. Finalize the upgrade"));
-    }
     MessageCall.Delivery.Builder batch = delivery(own, answered).setRequiredVersion(version);
     for (WaitingMessage message : sent.getWaitingList()) {
       if ((sender != own.getId() && senderOf(own, message) != sender)
@@ -239,7 +233,7 @@ final class Courier {
   private CompletableFuture<Void> unbind(int deleted) {
     FeedStep.Bind.Builder change = FeedStep.Bind.newBuilder().setFrom(deleted);
     Master master = group.view().master().orElse(null);
-    if (!view.hasFormat(5) || master == null || master.member().nodeId() != view.self()) {
+    if (master == null || master.member().nodeId() != view.self()) {
       return bind(change);
     }
     return bind(

@@ -10,7 +10,6 @@ import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
 import io.github.skywalker.paxos.managed.catalog.CatalogState;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
-import io.github.skywalker.paxos.managed.messages.MessageHolds;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.util.Clock;
@@ -42,7 +41,6 @@ public final class Couriers {
   private final Clock clock;
   private final ClusterView view;
   private final CatalogAccess catalog;
-  private final MessageHolds holds;
   private final MessageCalls calls;
   private final DeliveryBudget budget;
 
@@ -54,20 +52,12 @@ public final class Couriers {
   /** The number of groups that were deleted or recovered. Thread: management loop. */
   private long removals;
 
-  /** Whether messages were held at the last check. Thread: management loop. */
-  private boolean wereHeld;
-
   public Couriers(
-      NodeResources resources,
-      ClusterView view,
-      CatalogAccess catalog,
-      MessageHolds holds,
-      MessageCalls calls) {
+      NodeResources resources, ClusterView view, CatalogAccess catalog, MessageCalls calls) {
     this.loop = resources.loops().ofHeartbeats();
     this.clock = resources.clock();
     this.view = view;
     this.catalog = catalog;
-    this.holds = holds;
     this.calls = calls;
     this.due = view.subscribe("couriers").withoutPeers().list(this::isDue);
     this.budget =
@@ -82,10 +72,8 @@ public final class Couriers {
   public void check() {
     CatalogState state = view.catalog();
     long present = state.additions() - state.namedGroups();
-    boolean areHeld = holds.areInForce(clock.nanos());
-    if (present != removals || areHeld != wereHeld) {
+    if (present != removals) {
       removals = present;
-      wereHeld = areHeld;
       senders.keySet().forEach(due::changed);
     }
     for (int id : due.nextRound()) {
@@ -149,7 +137,7 @@ public final class Couriers {
 
     /** A replica that has ceased to deliver is due once more. Thread: management loop. */
     boolean isDue() {
-      boolean mayDeliver = group.view().leads() && !wereHeld && !group.life().view().isStopped();
+      boolean mayDeliver = group.view().leads() && !group.life().view().isStopped();
       return mayDeliver ? checkedAt != removals || !sent.unanswered().isEmpty() : checkedAt != -1;
     }
 
@@ -165,7 +153,6 @@ public final class Couriers {
     /** A master that still replays its log would deliver old messages. Thread: any. */
     private boolean delivers() {
       return group.view().leads()
-          && !holds.areInForce(clock.nanos())
           && !group.applier().isStopped()
           && !group.life().view().isStopped()
           && group.equals(view.local(group.id()))

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed.messages;
 
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.StepCause;
@@ -23,6 +25,7 @@ public final class LogCut {
   /** The instance of a group must be left out unless another group comes up to {@code causeAt}. */
   private record Dependency(int group, long instance, long causeAt) {}
 
+  /** Tests for the groups that were created or converted after the copy of the catalog. */
   private final IntPredicate isNewerThanCatalog;
 
   /** The present id for each id that a group of the catalog has had. */
@@ -37,8 +40,9 @@ public final class LogCut {
   private final Map<Integer, Long> limits = new TreeMap<>();
 
   public LogCut(CatalogImage catalog) {
-    this.isNewerThanCatalog = MessageCut.newerThan(catalog);
-    this.present = MessageCut.presentIds(catalog);
+    this.isNewerThanCatalog =
+        CatalogImages.staticGroups(catalog).or(id -> id >= catalog.getNextGroup());
+    this.present = Lineage.presentIds(catalog);
   }
 
   /** Adds a step in the log of a group. */

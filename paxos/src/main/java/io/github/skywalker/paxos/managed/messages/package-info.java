@@ -1,6 +1,6 @@
 /**
- * Receives the messages between groups, pauses them for backups, and finds those that a recovery
- * has lost.
+ * Receives the messages between groups, cuts logs at their causes for backups, and finds those that
+ * a recovery has lost.
  */
 @NullMarked
 package io.github.skywalker.paxos.managed.messages;

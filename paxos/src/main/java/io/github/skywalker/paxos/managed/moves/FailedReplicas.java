@@ -64,7 +64,7 @@ public final class FailedReplicas {
    * changed.
    */
   boolean check(long now) {
-    if (view.hasFormat(4) && (lookedAt == null || now - lookedAt >= periodNanos)) {
+    if (lookedAt == null || now - lookedAt >= periodNanos) {
       lookedAt = now;
       Map<Replica, Long> before = failingSince;
       failingSince = new HashMap<>();

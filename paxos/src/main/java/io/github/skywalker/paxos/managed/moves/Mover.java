@@ -155,8 +155,7 @@ public final class Mover {
         && !view.isWitness(move.getTo())
         && !view.drainsItself(move.getFrom()) // Its disk is about to end. Rule G26.
         && (view.isUp(move.getFrom()) || !view.isEphemeral(move.getFrom()))
-        && view.facts(row).has(ReplicaFacts::hasState) // Otherwise only Rule I6 judges the target.
-        && view.hasFormat(4);
+        && view.facts(row).has(ReplicaFacts::hasState); // Otherwise only Rule I6 judges the target.
   }
 
   /** Asks the target for its machines: it learns and votes even if they fail. Rule G2. */

@@ -221,8 +221,7 @@ public final class Outages {
     List<CatalogNode> changes = new ArrayList<>();
     List<Placement.Site> staying = new ArrayList<>(sites);
     staying.removeIf(site -> !site.isActive());
-    for (Placement.Site site :
-        view.hasFormat(6) ? List.copyOf(staying) : List.<Placement.Site>of()) {
+    for (Placement.Site site : List.copyOf(staying)) {
       CatalogNode node = view.catalog().node(site.id());
       Outage outage = outages.get(site.id());
       if (node == null || outage == null || !isExplained(node)) {

@@ -263,10 +263,7 @@ public final class Planner {
       next.displaced().stream()
           .limit(MAX_MOVES)
           .forEach(move -> cancel(move, Reason.DISPLACED, plan));
-      next.started().stream()
-          .limit(MAX_MOVES)
-          .map(move -> view.hasFormat(4) ? move : move.toBuilder().clearSecond().build())
-          .forEach(plan::addStarted);
+      next.started().stream().limit(MAX_MOVES).forEach(plan::addStarted);
     }
     for (Placement.Site site : sites) {
       boolean isGone =

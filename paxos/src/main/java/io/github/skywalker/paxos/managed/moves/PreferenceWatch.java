@@ -57,9 +57,6 @@ public final class PreferenceWatch {
    * @param newest the highest instance of the catalog that any node is known to have learned
    */
   public void check(long changes, long newest, long now) {
-    if (!view.hasFormat(4)) {
-      return;
-    }
     for (int id : outdated.nextRound()) {
       var unused = hasPreference(id) ? withPreference.add(id) : withPreference.remove(id);
     }

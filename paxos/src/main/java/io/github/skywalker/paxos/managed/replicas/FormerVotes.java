@@ -55,7 +55,7 @@ public final class FormerVotes {
     List<CompletableFuture<List<LoggedVotes>>> all =
         view.runningNodes()
             .map(node -> node.getMember().getNode())
-            .filter(node -> node != view.self() && view.hasFormat(5))
+            .filter(node -> node != view.self())
             .map(
                 node -> {
                   CompletableFuture<List<LoggedVotes>> done = new CompletableFuture<>();

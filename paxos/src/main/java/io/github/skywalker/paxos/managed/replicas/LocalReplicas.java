@@ -301,7 +301,7 @@ public final class LocalReplicas {
 
   /** An ended replica does not learn its membership, so only the newest catalog can tell it. */
   private CompletableFuture<Void> setAside(int id) {
-    return (view.hasFormat(4) ? reportFailure(id, true) : catalog.catchUp())
+    return reportFailure(id, true)
         .thenCompose(
             current -> {
               CatalogGroup row = view.catalog().group(id);

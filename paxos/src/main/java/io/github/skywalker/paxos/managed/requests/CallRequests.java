@@ -38,7 +38,6 @@ final class CallRequests {
   private final ClusterView view;
   private final NearestReplicas nearest;
   private final FeedRequests feeds;
-  private final MessageRequests messages;
   private final RequestTargets targets;
   private final ResultSender sender;
   private final OpenAttempts attempts;
@@ -59,7 +58,6 @@ final class CallRequests {
     this.view = view;
     this.nearest = nearest;
     this.feeds = feeds;
-    this.messages = new MessageRequests(view);
     this.targets = targets;
     this.sender = sender;
     this.attempts = attempts;
@@ -129,7 +127,8 @@ final class CallRequests {
   }
 
   void callReceiver(Requester from, GroupRequest request, CatalogGroup row, Group group) {
-    answerLater(from, CallRequest.of(request), row, group, messages.serve(from, request, group));
+    answerLater(
+        from, CallRequest.of(request), row, group, MessageRequests.serve(from, request, group));
   }
 
   void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group) {

@@ -51,19 +51,10 @@ final class ClientCreations {
               + type
               + "\". Set ManagedOptions.clientsMayCreate on all nodes");
     }
-    if (!view.hasFormat(4)) { // Older nodes would ignore the limit.
-      throw new IllegalArgumentException(
-          "clients create groups only in format 4. Upgrade all nodes, and finalize the upgrade");
-    }
-    CatalogCommand command;
-    try {
-      command =
-          GroupCreation.command(
-                  view, asked.getName(), asked.getPurpose(), type, asked.getReplicas(), limit)
-              .build();
-    } catch (NodeException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
+    CatalogCommand command =
+        GroupCreation.command(
+                view, asked.getName(), asked.getPurpose(), type, asked.getReplicas(), limit)
+            .build();
     return catalog
         .proposals()
         .libraryPropose(command.toByteArray())

@@ -124,7 +124,7 @@ record ClientGate(ClientRights rights, ClusterView view, RequestTargets targets)
       CatalogGroup row = view.catalog().group(request.getGroup());
       if (row == null) {
         // The handler must not look for the group again, since it may have appeared by then.
-        Runs.fit(request, false, 0).forEach(single -> targets.unknown(from, single));
+        Runs.divide(request).forEach(single -> targets.unknown(from, single));
         return false;
       }
       isAllowed = rights.allow(from, action, row);

@@ -23,8 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves the calls that concern the named consumers of managed groups, and tells a consumer the
- * changes that it has missed. Before format 5, the catalog knows no consumers. Rule O12. Thread:
- * any.
+ * changes that it has missed. Rule O12. Thread: any.
  */
 record ConsumerRequests(ClusterView view, ClientRights rights) {
 
@@ -46,9 +45,7 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
    */
   CompletableFuture<FeedAnswer> change(Requester from, ConsumerChange change, Group catalog) {
     String name = Catalog.checkName("the name of a consumer", change.getConsumer());
-    if (!view.hasFormat(5)) {
-      return CompletableFuture.completedFuture(FeedAnswer.getDefaultInstance());
-    } else if (!change.hasJoin()) {
+    if (!change.hasJoin()) {
       return propose(change, catalog)
           .thenCompose(done -> forgetFormerShards(change, catalog))
           .thenApply(done -> FeedAnswer.getDefaultInstance());
@@ -111,9 +108,6 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
 
   /** Serves any call to a feed, except a query. */
   CompletableFuture<FeedAnswer> serve(FeedCall call, CatalogGroup row, Group group) {
-    if (call.getOwner() != 0 && !view.hasFormat(8)) {
-      return serveChecked(call.toBuilder().clearOwner().build(), row, group);
-    }
     return call.getOwner() != 0 && call.hasRemove()
         ? GroupCalls.checkOwner(group, call.getRemove(), call.getOwner())
             .thenCompose(isOwner -> serveChecked(call, row, group))
@@ -121,9 +115,6 @@ record ConsumerRequests(ClusterView view, ClientRights rights) {
   }
 
   private CompletableFuture<FeedAnswer> serveChecked(FeedCall call, CatalogGroup row, Group group) {
-    if (!view.hasFormat(5)) {
-      return GroupCalls.serve(group, call, 0);
-    }
     long history = consumers().historyOf(row);
     if (call.hasRegister() && call.getCheck() != FeedCall.Check.NOTHING) {
       return GroupCalls.historyOf(group, call.getRegister())

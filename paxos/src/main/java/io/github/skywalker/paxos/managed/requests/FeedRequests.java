@@ -213,8 +213,6 @@ public final class FeedRequests implements WatchedGroups {
               + counts
               + ". Use another name");
     }
-    return counts.isEmpty() && !view.hasFormat(7)
-        ? FeedAnswer.getDefaultInstance()
-        : FeedAnswer.newBuilder().setShards(counts.isEmpty() ? 0 : counts.get(0)).build();
+    return FeedAnswer.newBuilder().setShards(counts.isEmpty() ? 0 : counts.get(0)).build();
   }
 }

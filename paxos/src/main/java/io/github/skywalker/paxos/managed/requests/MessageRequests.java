@@ -1,11 +1,8 @@
 package io.github.skywalker.paxos.managed.requests;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageReceiver;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.MessageAnswer;
@@ -13,14 +10,16 @@ import io.github.skywalker.proto.MessageCall;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls by which groups deliver their messages to each other. Thread: any. */
-record MessageRequests(ClusterView view) {
+final class MessageRequests {
 
   /** The bits of the first byte of a protobuf field that hold its type. */
   private static final int TYPE_BITS = 3;
 
+  private MessageRequests() {}
+
   /**
-   * Returns whether a call concerns messages. It has the kind of the calls to feeds, as nodes of
-   * version 0.4.0 expect, and differs from these in the number of its only field.
+   * Returns whether a call concerns messages. It has the kind of the calls to feeds, and differs
+   * from these in the number of its only field.
    */
   static boolean isFor(GroupRequest call) {
     int field = call.getValue().isEmpty() ? 0 : call.getValue().byteAt(0) >> TYPE_BITS;
@@ -28,7 +27,7 @@ record MessageRequests(ClusterView view) {
   }
 
   /** Serves a call, and returns the encoded answer. */
-  CompletableFuture<byte[]> serve(Requester from, GroupRequest request, Group group) {
+  static CompletableFuture<byte[]> serve(Requester from, GroupRequest request, Group group) {
     if (from.isClient()) {
       throw new IllegalArgumentException("only groups send messages");
     }
@@ -37,10 +36,6 @@ record MessageRequests(ClusterView view) {
       call = MessageCall.parseFrom(request.getValue());
     } catch (InvalidProtocolBufferException malformed) {
       throw new IllegalArgumentException("the call cannot be parsed", malformed);
-    }
-    if (call.hasDeliver() && !view.hasFormat(4)) {
-      return CompletableFuture.failedFuture(
-          new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
     }
     MessageReceiver receiver = new MessageReceiver(group);
     return (call.hasDeliver() ? receiver.deliver(call.getDeliver()) : receiver.tables())

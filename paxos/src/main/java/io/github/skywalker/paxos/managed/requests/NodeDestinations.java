@@ -132,7 +132,7 @@ final class NodeDestinations implements Destinations<Integer> {
   @Override
   public void send(Integer node, SessionRequest request) {
     boolean isTooLarge = request.hasLargerValue(maxValueBytes);
-    if (request.count() > 1 && (isTooLarge || !view.hasFormat(4))) {
+    if (request.count() > 1 && isTooLarge) {
       request.divide().forEach(single -> send(node, single));
     } else if (node == self && !isTooLarge) {
       ownRequests.add(last -> server.serve(local, request, last));
@@ -144,7 +144,7 @@ final class NodeDestinations implements Destinations<Integer> {
   @Override
   public void send(Integer node, CallRequest request) {
     boolean isTooLarge = request.hasLargerValue(maxValueBytes);
-    if (request.count() > 1 && (isTooLarge || (node != self && !view.hasFormat(8)))) {
+    if (request.count() > 1 && isTooLarge) {
       request.divide().forEach(single -> send(node, single));
     } else if (node == self && request.isQuery() && !isTooLarge) {
       ownRequests.add(last -> server.serve(local, request, last));

@@ -7,7 +7,6 @@ import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
-import io.github.skywalker.network.requests.CallerRefusals;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
@@ -63,8 +62,7 @@ record ProposalRequests(
       int machine = request.how().machineId().orElse(0);
       SessionStep first =
           new SessionStep(request.session(), request.sequence(), request.answeredUpTo(), machine);
-      if (!view.hasFormat(4)
-          || !SessionRequest.allowsRun(request.how())
+      if (!SessionRequest.allowsRun(request.how())
           || !group.proposals().proposeRun(first, request.values(), answer)) {
         return false;
       }
@@ -85,22 +83,15 @@ record ProposalRequests(
     return true;
   }
 
-  /** A repetition would delay the later proposals of the session. Rules U5, E20. */
+  /** A repetition would delay the later proposals of the session. Rule U5. */
   private boolean refusesVersion(
       Requester from, SessionRequest request, Group group, Consumer<GroupReply> refused) {
     String notReached =
         request.how().requiredVersion() == 0
             ? null
             : group.versions().lastingRefusal(request.how());
-    boolean lacksFormat = CallerRefusals.concern(request.how()) && !view.hasFormat(8);
-    if (lacksFormat) {
-      notReached = CallerRefusals.OLD_FORMAT.detail();
-    }
     if (notReached != null) {
-      GroupReply reply =
-          targets.refusal(request.message(), Status.UNAVAILABLE, notReached).toBuilder()
-              .setLacksFormat(lacksFormat)
-              .build();
+      GroupReply reply = targets.refusal(request.message(), Status.UNAVAILABLE, notReached);
       refused.accept(reply);
       from.reply(reply);
     }

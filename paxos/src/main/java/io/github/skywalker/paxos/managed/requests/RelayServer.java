@@ -64,7 +64,8 @@ final class RelayServer {
     Requester client = new RelayedClient(node, peer, packed.getAttempt(), relayed);
     server.received(
         client,
-        Replies.refuseTooLarge(client, relayed.getRequestsList(), options.maxClientValueBytes()));
+        Replies.refuseTooLarge(
+            client::reply, relayed.getRequestsList(), options.maxClientValueBytes()));
   }
 
   /** Returns the reason why this node would refuse a connection of the client; null for none. */

@@ -88,10 +88,6 @@ final class RequestRelay {
       server.received(client, requests);
     } else if (node == view.self()) {
       server.received(new OwnClient(client, node), requests);
-    } else if (Runs.isOfQueries(requests.get(0))
-        && Runs.isRun(requests.get(0))
-        && !view.hasFormat(8)) {
-      received(client, Runs.divide(requests.get(0))); // The other node may have version 0.7.0.
     } else {
       Batches.split(requests, part -> send(client, node, part));
     }

@@ -159,7 +159,7 @@ public final class RequestServer {
     try {
       request = SessionRequest.of(message);
     } catch (IllegalArgumentException invalid) {
-      Runs.fit(message, false, 0).forEach(single -> refuseInvalid(from, single, invalid));
+      Runs.divide(message).forEach(single -> refuseInvalid(from, single, invalid));
       return;
     }
     serve(from, request, refusal);

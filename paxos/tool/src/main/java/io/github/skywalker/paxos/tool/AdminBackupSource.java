@@ -5,7 +5,6 @@ import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
@@ -63,7 +62,7 @@ final class AdminBackupSource implements BackupSource {
 
   @Override
   public boolean isManaged() {
-    return content.has("managed") && content.get("managed").getAsBoolean();
+    return content.get("managed").getAsBoolean();
   }
 
   private SortedSet<Integer> ids(String field) {
@@ -123,18 +122,5 @@ final class AdminBackupSource implements BackupSource {
       throw AdminClient.refusal(answer);
     }
     return answer.body();
-  }
-
-  @Override
-  public void holdMessages(long holder, Duration time) throws IOException {
-    AdminAnswer answer =
-        client.send(
-            true,
-            "/backup/hold",
-            Map.of("holder", holder, "millis", time.toMillis()),
-            AdminClient.READ_TIME);
-    if (answer.statusCode() != 200) {
-      throw AdminClient.refusal(answer);
-    }
   }
 }

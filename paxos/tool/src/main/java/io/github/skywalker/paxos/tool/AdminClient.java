@@ -266,7 +266,7 @@ final class AdminClient implements Transport {
           answer.uri().getAuthority()
               + " has answered with HTTP status "
               + answer.statusCode()
-              + ", but it is no admin port of version 0.3.0 or later.");
+              + ", but it is no admin port of version 0.8.0 or later.");
     }
     return new IOException(
         error.getAsString()

@@ -94,35 +94,11 @@ final class AdminExchange {
         silentSteps = arrived == seen ? silentSteps + 1 : 0;
         seen = arrived;
       }
-      if (silentSteps == STEPS && (seen > 0 || !isServerOld()) && arrivals.get() == seen) {
+      if (silentSteps == STEPS) {
         throw new SilenceException(silence);
       }
     }
     throw new HttpTimeoutException("request timed out");
-  }
-
-  /** Whether a new connection finds a server of version 0.6.0 or earlier, which works silently. */
-  private boolean isServerOld() throws InterruptedException {
-    HttpRequest table =
-        HttpRequest.newBuilder(request.uri().resolve("/operations"))
-            .timeout(silence.dividedBy(2))
-            .build();
-    CompletableFuture<Boolean> isOld = new CompletableFuture<>();
-    CompletableFuture<?> answer =
-        http.sendAsync(
-            table,
-            info -> {
-              isOld.complete(info.headers().firstValue(KEEP_ALIVE).isEmpty());
-              return HttpResponse.BodySubscribers.discarding();
-            });
-    var unused = answer.whenComplete((result, failure) -> isOld.complete(false));
-    try {
-      return isOld.get();
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException(impossible);
-    } finally {
-      answer.cancel(true);
-    }
   }
 
   /** A delayed answer consists of line feeds, the digits of its status, and its content. */

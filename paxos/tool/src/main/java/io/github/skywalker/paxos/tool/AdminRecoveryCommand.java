@@ -55,7 +55,7 @@ final class AdminRecoveryCommand extends RecoverGroupCommand {
     List<Catalog.Outage> found = new ArrayList<>();
     for (JsonElement each : AdminClient.json(answer, "outages").getAsJsonArray("outages")) {
       JsonObject row = each.getAsJsonObject();
-      if (row.has("isShard") && row.get("isShard").getAsBoolean()) { // Version 0.7.0 omits it.
+      if (row.get("isShard").getAsBoolean()) {
         shards.add(row.get("group").getAsInt());
       }
       found.add(

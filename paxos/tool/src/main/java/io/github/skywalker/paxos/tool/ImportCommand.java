@@ -114,12 +114,8 @@ final class ImportCommand implements Callable<Integer> {
     AdminAnswer answer = client.post("/import/step", step, AdminClient.CHANGE_TIME);
     return switch (answer.statusCode()) {
       case HttpURLConnection.HTTP_OK -> answer.body();
-      case HttpURLConnection.HTTP_BAD_METHOD, HttpURLConnection.HTTP_NOT_FOUND ->
-          throw new IOException("The node cannot import groups. Upgrade it to 0.8.0 or later.");
       case HttpURLConnection.HTTP_ENTITY_TOO_LARGE ->
-          throw new IOException(
-              "The request is too large. The node needs 0.8.0 or later, and a proxy must pass"
-                  + " bodies of 2 MiB.");
+          throw new IOException("The request is too large. A proxy must pass bodies of 2 MiB.");
       default -> throw AdminClient.refusal(answer);
     };
   }

@@ -6,7 +6,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +46,6 @@ final class LeadersCommand implements Callable<Integer> {
         group == null ? Map.of() : Map.of("group", Catalog.checkName("GROUP", group));
     AdminAnswer answer =
         access.client().send(withLocks, withLocks ? "/holders" : "/leaders", query, ANSWER_TIME);
-    if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
-        || answer.statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
-      throw new IOException(
-          answer.uri().getAuthority()
-              + " lists no leaders. Use the admin port of a node with version 0.5.0 or later.");
-    }
     JsonObject all = AdminClient.json(answer, "holders");
     PrintWriter out = spec.commandLine().getOut();
     out.print(json ? all + "\n" : text(all));

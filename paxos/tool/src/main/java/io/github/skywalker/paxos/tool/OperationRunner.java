@@ -205,7 +205,7 @@ public final class OperationRunner {
    * @param progress receives lines on the progress of that node
    */
   Report call(Request request, CommandLine command, PrintWriter progress) throws IOException {
-    Report report = repeat(forOlderNodes(request), progress);
+    Report report = repeat(request, progress);
     if (request.operation().drains() && !command.getParseResult().hasMatchedOption(NO_WAIT)) {
       progress.print(request.show(report));
       progress.flush();
@@ -217,14 +217,6 @@ public final class OperationRunner {
       save(report.rows().get(0), command.getParseResult().matchedOption(OUT).getValue());
     }
     return report;
-  }
-
-  /** An upgrade begins with {@code check-stop}, for which nodes before 0.6.0 accept only an id. */
-  private Request forOlderNodes(Request request) throws IOException {
-    String node = request.argument(Parameter.ID).orElse("");
-    return request.operation().name().equals("check-stop") && node.contains(":")
-        ? new Request(request.operation(), List.of(Integer.toString(idAt(node))), request.node())
-        : request;
   }
 
   private static void save(Row row, Path file) throws IOException {

@@ -116,7 +116,7 @@ final class WatchCommand implements Callable<Integer> {
       try {
         AdminAnswer answer = client.send(true, "/feed/events", query, ANSWER_TIME);
         if (answer.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
-          JsonObject batch = batch(answer);
+          JsonObject batch = AdminClient.json(answer, "events");
           hasConnected = true;
           client.prefer(answer);
           if (!told.isEmpty()) {
@@ -137,15 +137,6 @@ final class WatchCommand implements Callable<Integer> {
       }
       Waiting.pause(PAUSE_MILLIS, "The command was interrupted");
     }
-  }
-
-  private static JsonObject batch(AdminAnswer answer) throws IOException {
-    if (answer.statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
-      throw new IOException(
-          answer.uri().getAuthority()
-              + " serves no events. Use the admin port of a node with version 0.4.0 or later.");
-    }
-    return AdminClient.json(answer, "events");
   }
 
   private void tell(String line) {

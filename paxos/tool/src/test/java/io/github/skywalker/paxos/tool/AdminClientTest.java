@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 @Tag("real-time")
 final class AdminClientTest {
   private static final Duration LIMIT = Duration.ofHours(1);
-  private static final String OLD = "HTTP/1.1 200 OK\r\nConnection: close\r\n";
+  private static final String HEAD = "HTTP/1.1 200 OK\r\nConnection: close\r\n";
   private static final String WHOLE =
-      OLD + "Skywalker-Keep-Alive: known\r\nContent-Length: 2\r\n\r\n{}";
-  private static final String DELAYED = OLD + "Skywalker-Keep-Alive: delayed\r\n\r\n\n";
+      HEAD + "Skywalker-Keep-Alive: known\r\nContent-Length: 2\r\n\r\n{}";
+  private static final String DELAYED = HEAD + "Skywalker-Keep-Alive: delayed\r\n\r\n\n";
 
   private final ServerSocket port = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
   private final List<Socket> connections = new ArrayList<>();
@@ -91,22 +91,10 @@ final class AdminClientTest {
   void aChangeIsNotRepeated() throws Exception {
     FutureTask<AdminAnswer> answer = begin(() -> client.change("/drain", Map.of(), LIMIT));
     serve("/drain", "");
-    serve("/operations", WHOLE);
 
     String message = assertThrows(ExecutionException.class, answer::get).getCause().getMessage();
     assertTrue(message.contains("nothing has arrived for 2 s"), message);
     assertTrue(message.contains("may have taken effect"), message);
-  }
-
-  @Test
-  void aServerOfAnEarlierVersionMayWorkSilently() throws Exception {
-    FutureTask<AdminAnswer> answer = begin(() -> client.change("/drain", Map.of(), LIMIT));
-    Socket working = serve("/drain", "");
-    Socket table = serve("/operations", OLD + "Content-Length: 0\r\n\r\n");
-    assertEquals(-1, table.getInputStream().read());
-    write(working, OLD + "Content-Length: 0\r\n\r\n");
-
-    assertEquals(200, answer.get().statusCode());
   }
 
   @Test

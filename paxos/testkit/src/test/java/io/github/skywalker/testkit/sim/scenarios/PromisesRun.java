@@ -2,7 +2,6 @@ package io.github.skywalker.testkit.sim.scenarios;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
@@ -16,7 +15,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.loads.MailMachine;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +96,7 @@ final class PromisesRun {
             this::consumerIsDown,
             this::oneGroupFails,
             this::nameIsUsedAgain,
+            this::targetIsDeleted,
             this::senderHalts);
     cluster.play(
         List.of(
@@ -151,12 +150,6 @@ final class PromisesRun {
       String key = "key-" + keys++;
       run(group, "emit " + key);
       Objects.requireNonNull(emitted.get(group)).add(key);
-    }
-  }
-
-  private void holdMessages(Duration time) {
-    for (Host host : cluster.running()) { // So that each of them has executed the command.
-      cluster.call("the hold", () -> ManagedScript.catalog(host).holdMessages(1, time));
     }
   }
 
@@ -272,22 +265,29 @@ final class PromisesRun {
       cluster.endIfFailed();
     }
     script.crash(master);
-    holdMessages(Catalog.MAX_HOLD_TIME);
+    delete("target");
+    cluster.call("the creation", () -> ManagedScript.create(any(), "target", 2));
     master.start();
     cluster.settle();
-
-    delete("target");
-    create("target");
     run("sender", "send target 0 later");
-    holdMessages(Duration.ZERO);
     expect("later", MessageReply.Outcome.EXECUTED);
+  }
+
+  /** The target lacks the version of one message, so the next one is never offered to it. */
+  private void targetIsDeleted() {
+    List.of("sender", "target").forEach(this::create);
+    run("sender", "send target 2 offered");
+    cluster.pass(2);
+    run("sender", "send target 0 behind");
+    delete("target");
+    expect("offered", MessageReply.Outcome.TARGET_DELETED);
+    expect("behind", MessageReply.Outcome.NO_GROUP);
   }
 
   private void senderHalts() {
     List.of("halted", "healthy", "target").forEach(this::create);
     String large = " " + "x".repeat(2 << 10);
-    holdMessages(Catalog.MAX_HOLD_TIME);
-    run("halted", "send target 0 stuck" + large);
+    run("halted", "send target 2 stuck" + large); // The target lacks this version.
     var unused = Script.node(any()).propose(idOf("halted"), "throw".getBytes(UTF_8));
     cluster.await(
         "a halted sender",
@@ -299,7 +299,6 @@ final class PromisesRun {
                             .report()
                             .haltReason()
                             .isPresent()));
-    holdMessages(Duration.ZERO);
     cluster.pass(2);
     String output = run("healthy", "send target 0 free" + large);
     cluster.require(!output.equals("full"), "a sender affects only itself", "the target is full");

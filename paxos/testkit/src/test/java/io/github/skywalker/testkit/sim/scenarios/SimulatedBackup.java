@@ -3,7 +3,6 @@ package io.github.skywalker.testkit.sim.scenarios;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Address;
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.backup.BackupManifest;
@@ -25,7 +24,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,16 +67,11 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
    */
   private final Map<SavedFile, byte[]> files = new HashMap<>();
   private final Set<SavedFile> keptLogs = new HashSet<>();
-  private boolean isHolding;
-
-  /** If false, the backup must pause the messages. */
-  private final boolean servesLogs;
 
   SimulatedBackup(Script script, Runnable beforeCheckpoint) {
     this.script = script;
     this.node = Script.node(script.hosts.get(0));
     this.beforeCheckpoint = beforeCheckpoint;
-    this.servesLogs = script.random.nextInt(3) > 0;
   }
 
   void write() throws IOException {
@@ -189,9 +182,6 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
   }
 
   private byte[] readLog(SavedFile log, long after, int length) throws IOException {
-    if (!servesLogs) {
-      throw new IOException("the source is that of an earlier release");
-    }
     if (length == 0) {
       return keptLogs.add(log) ? fetch(log, after, 0) : new byte[0];
     }
@@ -214,21 +204,6 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
       return piece.join();
     } catch (CompletionException failed) {
       throw new IOException(failed);
-    }
-  }
-
-  @Override
-  public void holdMessages(long holder, Duration time) {
-    if (servesLogs) {
-      script.fabric.judge().fail("liveness", "a backup pauses the messages");
-    }
-    boolean holds = !time.isZero();
-    if (holds != isHolding) {
-      isHolding = holds;
-      script.fabric.figures().add("holds of messages", holds ? 1 : 0);
-      script.call(
-          "the hold of messages",
-          () -> node.control().catalog().holdMessages(1, holds ? Catalog.MAX_HOLD_TIME : time));
     }
   }
 

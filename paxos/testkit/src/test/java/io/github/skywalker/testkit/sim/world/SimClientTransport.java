@@ -164,11 +164,7 @@ public final class SimClientTransport implements ClientTransport {
                 Hello.newBuilder()
                     .setCard(node.visitors().card())
                     .setMaxValueBytes(MAX_VALUE_BYTES)
-                    .setNamesNodes(true)
-                    .setTakesRuns(true)
                     .setTakesQueryRuns(true)
-                    .setRelays(true)
-                    .setKeepsAlive(true)
                     .build();
             if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
               fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
