@@ -102,6 +102,8 @@
          with earlier ones. -->
     <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <gson.version>2.15.0</gson.version>
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- Dependencies of the Spring Boot starter and its example only. The version of Spring is that of Spring Boot. -->
@@ -115,7 +117,6 @@
     <archunit.version>1.5.1</archunit.version>
     <async-profiler.version>4.6</async-profiler.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jcstress.version>0.16</jcstress.version>
@@ -190,6 +191,11 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

@@ -33,6 +33,11 @@
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-proto</artifactId>
     </dependency>
+    <!-- For TlsFiles, in whose module it is optional. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>

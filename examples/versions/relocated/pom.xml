@@ -103,6 +103,10 @@
               <shadedPattern>relocated.io.netty</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>org.bouncycastle</pattern>
+              <shadedPattern>relocated.org.bouncycastle</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>org.fusesource</pattern>
               <shadedPattern>relocated.org.fusesource</shadedPattern>
             </relocation>

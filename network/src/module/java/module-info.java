@@ -10,6 +10,7 @@ module io.github.skywalker.network {
   requires io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
+  requires org.bouncycastle.pkix; // For TlsFiles.
   requires org.slf4j;
   requires static org.jspecify;
 

@@ -5,6 +5,7 @@ module io.github.skywalker.paxos.admin {
   requires transitive io.github.skywalker.paxos;
   requires transitive micrometer.core;
   requires transitive micrometer.registry.prometheus;
+  requires com.google.gson;
   requires io.github.skywalker.coordination;
   requires io.netty.buffer;
   requires io.netty.codec;

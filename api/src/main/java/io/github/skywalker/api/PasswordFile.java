@@ -5,8 +5,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * A file with a password in its first line, in an encoding of {@link TextFile}. Only the program
- * should be able to read it.
+ * A file with a password in its first line, in UTF-8. Only the program should be able to read it.
  *
  * @param file the path of the file
  */

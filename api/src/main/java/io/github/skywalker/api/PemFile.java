@@ -1,80 +1,80 @@
 package io.github.skywalker.api;
 
+import io.github.skywalker.api.TlsOptions.KeyPassword;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /**
- * The content of a PEM file: any number of blocks with certificates, keys or other objects, and
- * text between them, which is ignored. Certificates may also be in DER, without any block.
+ * The certificates and keys in a PEM file. Bouncy Castle parses and decrypts them; TLS itself is
+ * that of the JDK. No other class of this module uses Bouncy Castle.
  *
  * @param path the path of the file, for error messages
- * @param bytes the content of the file
  * @param blocks the blocks, in order
  */
-record PemFile(Path path, byte[] bytes, List<Block> blocks) {
+record PemFile(Path path, List<PemObject> blocks) {
+
+  private static final String CONVERSIONS =
+      " \"openssl pkcs12 -in FILE -nodes -out NEW-FILE\" converts a PKCS #12 file to PEM, and"
+          + " \"openssl x509\" or \"openssl pkey\" with \"-inform DER\" a file in DER.";
+
+  /** Like {@link TextFile#read}, with advice for binary files. */
+  static String textOf(Path path) throws IOException {
+    try {
+      return TextFile.read(path);
+    } catch (IOException unreadable) {
+      throw unreadable.getCause() instanceof CharacterCodingException
+          ? new IOException(unreadable.getMessage() + CONVERSIONS, unreadable)
+          : unreadable;
+    }
+  }
 
   /**
-   * One block.
-   *
-   * @param label the words after {@code BEGIN}, for example {@code PRIVATE KEY}
-   * @param isEncrypted whether the block has the header of OpenSSL's older encryption
-   * @param der the decoded object
-   */
-  record Block(String label, boolean isEncrypted, byte[] der) {}
-
-  private static final String BEGIN = "-----BEGIN ";
-
-  /** A block: its label, its headers (RFC 1421), if any, and its content in base64. */
-  private static final Pattern BLOCK =
-      Pattern.compile(
-          BEGIN
-              + "([^-]++)-----\\s*+" // The label.
-              + "((?:[\\w-]++:.*+\\s++)*+)" // The headers.
-              + "([^-]*+)-----END \\1-----");
-
-  private static final String ENCRYPTED = "ENCRYPTED";
-
-  /**
-   * Finds the blocks in the content of a file.
+   * Finds the blocks in the text of a file. Ignores the text between them.
    *
    * @throws IOException if the file is empty, or a block is incomplete or not in base64
    */
-  static PemFile of(Path path, byte[] bytes) throws IOException {
-    String text = TextFile.decode(bytes);
+  static PemFile of(Path path, String text) throws IOException {
     if (text.isBlank()) {
       throw new IOException(path + " is empty");
     }
-    List<Block> blocks = new ArrayList<>();
-    Matcher matcher = BLOCK.matcher(text);
-    while (matcher.find()) {
-      String label = matcher.group(1);
-      try {
-        byte[] der = Base64.getDecoder().decode(matcher.group(3).replaceAll("\\s", ""));
-        blocks.add(new Block(label, matcher.group(2).contains(ENCRYPTED), der));
-      } catch (IllegalArgumentException invalid) {
-        throw new IOException(
-            path + " is damaged: its " + label + " is not valid base64. Copy the file again.",
-            invalid);
+    // The reader skips a block that does not begin its line, as in indented or joined files.
+    String lines = text.replaceAll("-----(BEGIN|END) [^-]+-----", "\n$0\n");
+    List<PemObject> blocks = new ArrayList<>();
+    try (PemReader reader = new PemReader(new StringReader(lines))) {
+      for (PemObject next = reader.readPemObject(); next != null; next = reader.readPemObject()) {
+        blocks.add(next);
       }
-    }
-    if (text.split(BEGIN, -1).length - 1 != blocks.size()) {
+    } catch (IOException | DecoderException invalid) {
       throw new IOException(
           path
-              + " is damaged: a block has a BEGIN line and no matching END line."
-              + " Copy the whole file again.");
+              + " is damaged: a block has no matching END line, or is not valid base64. Copy the"
+              + " whole file again.",
+          invalid);
     }
-    return new PemFile(path, bytes, blocks);
+    return new PemFile(path, blocks);
   }
 
   /**
@@ -86,16 +86,14 @@ record PemFile(Path path, byte[] bytes, List<Block> blocks) {
     List<X509Certificate> found = new ArrayList<>();
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      if (blocks.isEmpty()) {
-        add(factory.generateCertificates(new ByteArrayInputStream(bytes)), found);
-      }
-      for (Block block : blocks) {
-        ByteArrayInputStream in = new ByteArrayInputStream(block.der);
-        switch (block.label) {
+      for (PemObject block : blocks) {
+        ByteArrayInputStream in = new ByteArrayInputStream(block.getContent());
+        switch (block.getType()) {
           // After a trusted certificate, the block contains settings of OpenSSL.
           case "CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE" ->
-              add(List.of(factory.generateCertificate(in)), found);
-          case "PKCS7", "CMS" -> add(factory.generateCertificates(in), found);
+              found.add((X509Certificate) factory.generateCertificate(in));
+          case "PKCS7", "CMS" ->
+              factory.generateCertificates(in).forEach(each -> found.add((X509Certificate) each));
           default -> {}
         }
       }
@@ -109,18 +107,94 @@ record PemFile(Path path, byte[] bytes, List<Block> blocks) {
     return found;
   }
 
-  private static void add(Collection<? extends Certificate> from, List<X509Certificate> to) {
-    from.forEach(each -> to.add((X509Certificate) each));
+  /**
+   * Returns the first private key: in PKCS #8, also encrypted, in PKCS #1 or in SEC 1.
+   *
+   * @param certified the public key in the certificate. It names the algorithm and the curve.
+   * @param password the source of the password; used only if the key is encrypted
+   * @throws IOException if there is no key, or it cannot be read, or has another algorithm
+   */
+  PrivateKey privateKey(PublicKey certified, Optional<KeyPassword> password) throws IOException {
+    for (PemObject block : blocks) {
+      switch (block.getType()) {
+        case "PRIVATE KEY" -> {
+          return decode(block.getContent(), certified);
+        }
+        case "ENCRYPTED PRIVATE KEY" -> {
+          return decode(decrypt(block, password), certified);
+        }
+        case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> {
+          return decode(toPkcs8(block, certified), certified);
+        }
+        default -> {}
+      }
+    }
+    throw new IOException(path + " contains no private key for TLS" + instead());
+  }
+
+  private PrivateKey decode(byte[] pkcs8, PublicKey certified) throws IOException {
+    try {
+      return KeyFactory.getInstance(certified.getAlgorithm())
+          .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+    } catch (GeneralSecurityException invalid) {
+      throw notTheKey(certified, invalid);
+    }
+  }
+
+  private byte[] toPkcs8(PemObject key, PublicKey certified) throws IOException {
+    if (!key.getHeaders().isEmpty()) {
+      throw new IOException(
+          path
+              + " has an older encryption, which is not supported."
+              + " \"openssl pkcs8 -topk8 -in FILE -out NEW-FILE\" converts it.");
+    }
+    try {
+      var algorithm = SubjectPublicKeyInfo.getInstance(certified.getEncoded()).getAlgorithm();
+      return new PrivateKeyInfo(algorithm, ASN1Primitive.fromByteArray(key.getContent()))
+          .getEncoded();
+    } catch (IOException | RuntimeException invalid) {
+      throw notTheKey(certified, invalid);
+    }
+  }
+
+  private IOException notTheKey(PublicKey certified, Exception cause) {
+    return new IOException(
+        path
+            + " is not the key of the certificate: it contains no valid "
+            + certified.getAlgorithm()
+            + " key",
+        cause);
+  }
+
+  private byte[] decrypt(PemObject key, Optional<KeyPassword> password) throws IOException {
+    if (password.isEmpty()) {
+      throw new IOException(
+          path + " is encrypted. Set its password with TlsOptions.withKeyPassword.");
+    }
+    var decryption =
+        new JcePKCSPBEInputDecryptorProviderBuilder()
+            .setProvider(new BouncyCastleProvider())
+            .build(password.get().read());
+    try {
+      return new PKCS8EncryptedPrivateKeyInfo(key.getContent())
+          .decryptPrivateKeyInfo(decryption)
+          .getEncoded();
+    } catch (IOException | PKCSException failed) {
+      throw new IOException(
+          "The password for "
+              + path
+              + " is wrong, or its encryption is not supported: "
+              + failed.getMessage(),
+          failed);
+    }
   }
 
   /** Describes the content of a file that lacks the expected object, as the end of a sentence. */
-  String instead() {
+  private String instead() {
     if (blocks.isEmpty()) {
-      return " in PEM format (-----BEGIN …). \"openssl pkcs12 -in FILE -nodes -out NEW-FILE\""
-          + " converts a PKCS #12 file, and \"openssl pkey -inform DER -in FILE -out"
-          + " NEW-FILE\" a key in DER.";
+      return " in PEM format (-----BEGIN …)";
     }
-    String label = blocks.get(0).label;
+    String label = blocks.get(0).getType();
     return ", but \""
         + label
         + "\""

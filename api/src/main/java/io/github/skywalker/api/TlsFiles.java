@@ -11,7 +11,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +26,8 @@ import javax.net.ssl.TrustManagerFactory;
  * <p>A node checks its files every few seconds and uses new ones for new connections. Open
  * connections keep the old ones. An application can use this class in the same way for ports of its
  * own. Thread: any.
+ *
+ * <p>This class needs {@code org.bouncycastle:bcpkix-jdk18on}, which the node and the client bring.
  */
 public final class TlsFiles {
 
@@ -45,14 +46,14 @@ public final class TlsFiles {
   /**
    * The keys and certificates that were read.
    *
-   * @param bytes the contents of the three files, to detect changes
+   * @param texts the contents of the three files, to detect changes
    */
   private record Material(
-      List<byte[]> bytes, X509Certificate own, X509Certificate firstToExpire, SSLContext context) {}
+      List<String> texts, X509Certificate own, X509Certificate firstToExpire, SSLContext context) {}
 
   private TlsFiles(TlsOptions options) throws IOException {
     this.options = options;
-    this.material = material(bytes());
+    this.material = material(texts());
   }
 
   /**
@@ -73,15 +74,12 @@ public final class TlsFiles {
    *     tries again, so the files can be replaced one after the other.
    */
   public synchronized boolean refresh() throws IOException {
-    List<byte[]> now = bytes();
-    List<byte[]> before = material.bytes;
-    for (int i = 0; i < now.size(); i++) {
-      if (!Arrays.equals(now.get(i), before.get(i))) {
-        material = material(now);
-        return true;
-      }
+    List<String> now = texts();
+    if (now.equals(material.texts)) {
+      return false;
     }
-    return false;
+    material = material(now);
+    return true;
   }
 
   /** The program's own certificate. */
@@ -184,12 +182,12 @@ public final class TlsFiles {
   /** The type of URIs among the subject alternative names: RFC 5280, 4.2.1.6. */
   private static final Integer URI_NAME = 6;
 
-  private List<byte[]> bytes() throws IOException {
-    return List.of(bytes(options.certificate()), bytes(options.key()), bytes(options.authority()));
+  private List<String> texts() throws IOException {
+    return List.of(text(options.certificate()), text(options.key()), text(options.authority()));
   }
 
-  private static byte[] bytes(Path file) throws IOException {
-    return TextFile.bytes(requireRegular(file));
+  private static String text(Path file) throws IOException {
+    return PemFile.textOf(requireRegular(file));
   }
 
   /** Refuses a pipe, because it cannot be read again. */
@@ -206,18 +204,18 @@ public final class TlsFiles {
    * @throws IOException if the file has none; the message names the file and the cause
    */
   public static List<X509Certificate> readCertificates(Path file) throws IOException {
-    return PemFile.of(file, TextFile.bytes(file)).certificates();
+    return PemFile.of(file, PemFile.textOf(file)).certificates();
   }
 
-  private Material material(List<byte[]> bytes) throws IOException {
+  private Material material(List<String> texts) throws IOException {
     List<X509Certificate> chain =
-        chain(PemFile.of(options.certificate(), bytes.get(0)).certificates());
+        chain(PemFile.of(options.certificate(), texts.get(0)).certificates());
     X509Certificate own = chain.get(0);
     PrivateKey key =
-        PrivateKeys.read(
-            PemFile.of(options.key(), bytes.get(1)), own.getPublicKey(), options.keyPassword());
+        PemFile.of(options.key(), texts.get(1))
+            .privateKey(own.getPublicKey(), options.keyPassword());
     List<X509Certificate> authorities =
-        PemFile.of(options.authority(), bytes.get(2)).certificates();
+        PemFile.of(options.authority(), texts.get(2)).certificates();
     checkPair(own, key);
     try {
       KeyStore mine = emptyStore();
@@ -233,7 +231,7 @@ public final class TlsFiles {
       trust.init(trusted);
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return new Material(bytes, own, firstToExpire(chain, authorities), context);
+      return new Material(texts, own, firstToExpire(chain, authorities), context);
     } catch (GeneralSecurityException failure) {
       throw new IOException(
           "The files " + options + " cannot be used for TLS: " + failure.getMessage(), failure);

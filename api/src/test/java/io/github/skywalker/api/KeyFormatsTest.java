@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +46,7 @@ class KeyFormatsTest {
     "ec.crt,  ec-pkcs8-aes192.pem,     secret",
     "ec.crt,  ec-pkcs8-utf8.pem,       gehört",
     "ec.crt,  ec-pkcs8-v1.pem,         secret",
+    "ec.crt,  ec-pkcs8-scrypt.pem,     secret",
     "rsa.crt, rsa-pkcs8-encrypted.pem, secret",
   })
   void aKeyIsReadInEachFormat(String certificate, String key, String password) throws IOException {
@@ -61,7 +61,6 @@ class KeyFormatsTest {
     "ec-pkcs8-encrypted.pem,  '',     is wrong",
     "ec-pkcs8-v1.pem,         other,  is wrong",
     "ec-pkcs8-encrypted.pem,  ,       Set its password",
-    "ec-pkcs8-scrypt.pem,     secret, openssl pkcs8 -topk8 -v2 aes-256-cbc",
     "ec-sec1-encrypted.pem,   secret, openssl pkcs8 -topk8",
     "rsa-pkcs1.pem,           ,       is not the key of the certificate",
     "ec-public.pem,           ,       but \"PUBLIC KEY",
@@ -98,21 +97,37 @@ class KeyFormatsTest {
     assertRead(new TlsOptions(all, all, all));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void filesMayHaveAByteOrderMarkAndLineEndingsOfWindows(String charset) throws IOException {
-    Path certificate = directory.resolve("certificate");
-    Path key = directory.resolve("key");
-    Path password = directory.resolve("password");
-    write(certificate, text("ec.crt"), charset);
-    write(key, text("ec-pkcs8-utf8.pem"), charset);
-    write(password, "gehört\n", charset);
-    assertRead(
-        new TlsOptions(certificate, key, certificate).withKeyPassword(new PasswordFile(password)));
+  @Test
+  void filesMayHaveAByteOrderMarkAndLineEndingsOfWindows() throws IOException {
+    assertRead(savedOnWindows());
   }
 
-  private static void write(Path file, String text, String charset) throws IOException {
-    Files.writeString(file, "\uFEFF" + text.replace("\n", "\r\n"), Charset.forName(charset));
+  @ParameterizedTest
+  @ValueSource(strings = {"certificate", "key", "password"})
+  void aFileInUtf16IsNamed(String name) throws IOException {
+    TlsOptions options = savedOnWindows();
+    Path file = directory.resolve(name);
+    Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16LE);
+    assertRefused(options, file, "save it in UTF-8");
+  }
+
+  @Test
+  void blocksMayBeIndentedOrJoined() throws IOException {
+    Path all = directory.resolve("all.pem");
+    Files.writeString(
+        all, text("ec.crt").strip() + "\uFEFF" + text("rsa.crt") + text("ec-sec1.pem").indent(4));
+    assertRead(new TlsOptions(all, all, all));
+    assertEquals(2, TlsFiles.readCertificates(all).size());
+  }
+
+  private TlsOptions savedOnWindows() throws IOException {
+    Path certificate = write("certificate", text("ec.crt"));
+    return new TlsOptions(certificate, write("key", text("ec-pkcs8-utf8.pem")), certificate)
+        .withKeyPassword(new PasswordFile(write("password", "gehört\n")));
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(directory.resolve(name), "\uFEFF" + text.replace("\n", "\r\n"));
   }
 
   private static String text(String sample) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TextFileTest {
   @TempDir Path directory;
@@ -26,27 +26,16 @@ class TextFileTest {
     assertTrue(message.contains("saved.txt") && message.contains(cause), message);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void aByteOrderMarkStatesTheEncoding(String encoding) throws IOException {
-    Path file = save("\uFEFFGrün\r\nb", encoding);
+  @Test
+  void aByteOrderMarkIsNoPartOfTheText() throws IOException {
+    Path file = save("\uFEFFGrün\r\nb", "UTF-8");
     assertEquals("Grün\r\nb", TextFile.read(file));
-    assertEquals("Grün\r\nb", TextFile.readSettings(file));
     assertEquals("Grün", new String(new PasswordFile(file).read()));
-    assertRefused("byte order mark", () -> TextFile.requireNoMark(file));
   }
 
-  @Test
-  void aPasswordInAnUnknownEncodingIsRefused() throws IOException {
-    assertRefused("Windows-1252", new PasswordFile(save("Grün", "windows-1252"))::read);
-    assertRefused("UTF-16 without", new PasswordFile(save("Green", "UTF-16LE"))::read);
-  }
-
-  @Test
-  void commentsMayBeInLatin1() throws IOException {
-    Path file = save("a\n# Größe", "ISO-8859-1");
-    assertEquals("a", TextFile.firstLine(file));
-    assertEquals("a\n# Größe", TextFile.readSettings(file));
-    assertRefused("line 2", () -> TextFile.read(file));
+  @ParameterizedTest
+  @CsvSource({"Grün, windows-1252", "Green, UTF-16", "Green, UTF-16LE", "Green, UTF-16BE"})
+  void anotherEncodingIsRefused(String text, String encoding) throws IOException {
+    assertRefused("save it in UTF-8", new PasswordFile(save(text, encoding))::read);
   }
 }

@@ -55,12 +55,12 @@ class TlsFilesTest {
     "cert.pem,      empty,       is empty",
     "authority.pem, empty,       is empty",
     "key.pem,       empty,       is empty",
-    "cert.pem,      garbage,     cannot be read as certificates",
+    "cert.pem,      garbage,     contains no certificate",
     "cert.pem,      cut,         no matching END line",
     "key.pem,       cut,         no matching END line",
     "cert.pem,      damaged,     is not valid base64",
     "key.pem,       encrypted,   is encrypted",
-    "key.pem,       wrong bytes, 'not EC, RSA or EdDSA'",
+    "key.pem,       wrong bytes, contains no valid EC key",
     "key.pem,       another,     is not the key of the first certificate",
   })
   void anInvalidFileIsNamedInTheError(String name, String fault, String message)

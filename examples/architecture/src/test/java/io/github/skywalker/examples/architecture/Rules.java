@@ -58,11 +58,13 @@ final class Rules {
   /** The other modules and the libraries that each module of the library may use. */
   private static final Map<String, String> ALLOWED =
       Map.ofEntries(
-          entry("api", ""),
+          entry("api", "org.bouncycastle"),
           entry("api.metrics", "api io.micrometer io.prometheus"),
           entry("api.typed", "api" + PROTOBUF),
           entry("api.records", "api api.typed"),
-          entry("paxos.admin", "api api.metrics coordination paxos io.micrometer" + NETTY),
+          entry(
+              "paxos.admin",
+              "api api.metrics coordination paxos com.google.gson io.micrometer" + NETTY),
           entry(
               "paxos.tool",
               "api storage storage.disk paxos paxos.admin picocli com.google.gson ch.qos.logback"),

@@ -58,7 +58,7 @@ final class Configuration {
   /** Reads a file. The message of an {@link IllegalArgumentException} names the invalid line. */
   static Configuration read(Path file) throws IOException {
     Configuration configuration = new Configuration();
-    List<String> lines = TextFile.readSettings(file).lines().toList();
+    List<String> lines = TextFile.read(file).lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String[] words = lines.get(i).replaceFirst("(^|\\h)#.*", "").strip().split("\\h+", 2);
       try {

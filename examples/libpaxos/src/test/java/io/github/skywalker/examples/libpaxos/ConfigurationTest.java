@@ -9,7 +9,6 @@ import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,16 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the configuration file, the arguments, and the line of the client. */
 class ConfigurationTest {
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void allKeysAreReadFromAFileAsEditorsSaveIt(String encoding) throws IOException {
+  @Test
+  void allKeysAreReadFromAFileAsEditorsSaveIt() throws IOException {
     String text =
         """
         replica\t0  127.0.0.1\t8800 # the first
@@ -51,10 +48,7 @@ class ConfigurationTest {
         """;
     Configuration read =
         Configuration.read(
-            Files.writeString(
-                directory.resolve("c"),
-                "\uFEFF" + text.replace("\n", "\r\n"),
-                Charset.forName(encoding)));
+            Files.writeString(directory.resolve("c"), "\uFEFF" + text.replace("\n", "\r\n")));
     assertEquals("{0=1=127.0.0.1:8800, 1=2=[::1]:8801}", read.acceptors.toString());
     assertEquals(
         List.of("127.0.0.1:9800", "localhost:5550"),

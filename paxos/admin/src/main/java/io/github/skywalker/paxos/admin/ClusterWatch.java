@@ -245,17 +245,17 @@ final class ClusterWatch {
   }
 
   /**
-   * Returns the state of the cluster as JSON.
+   * Returns the state of the cluster, for the page.
    *
    * @param since the number of the last sample that the browser has
    */
-  String state(long since) {
+  Map<String, Object> state(long since) {
     if (!isWatched()) {
       sample();
     }
     watchedAt = System.nanoTime();
     Map<String, Object> state = new LinkedHashMap<>(latest);
     state.put("samples", history.since(since));
-    return Json.write(state);
+    return state;
   }
 }

@@ -76,7 +76,7 @@ final class LayoutPage {
         .thenApply(
             moves -> {
               json.put("moves", moves.stream().map(Row::fields).toList());
-              return Response.json(Json.write(json));
+              return Response.json(json);
             });
   }
 

@@ -33,7 +33,7 @@ record OperationRoutes(Node node) {
         entries.add(released);
       }
     }
-    return Response.json(Json.write(entries));
+    return Response.json(entries);
   }
 
   private static Map<String, Object> json(Operation operation) {

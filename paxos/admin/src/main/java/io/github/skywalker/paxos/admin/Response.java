@@ -1,11 +1,25 @@
 package io.github.skywalker.paxos.admin;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import com.google.gson.TypeAdapter;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The answer to a request. The content is not copied. */
 record Response(HttpResponseStatus status, String type, byte[] content) {
@@ -14,19 +28,49 @@ record Response(HttpResponseStatus status, String type, byte[] content) {
 
   private static final String JSON = "application/json";
 
-  /** {@link Json} writes no quotation mark within a text. */
-  private static final Pattern JSON_TEXT = Pattern.compile("\"[^\"]*\"");
+  /** Writes maps, collections, numbers and booleans as such, and all other values as text. */
+  private static final Gson GSON =
+      new GsonBuilder()
+          .serializeNulls()
+          .registerTypeAdapter(
+              Double.class,
+              (JsonSerializer<Double>)
+                  (number, type, context) ->
+                      Double.isFinite(number) ? new JsonPrimitive(number) : JsonNull.INSTANCE)
+          .registerTypeAdapterFactory(Response::asText)
+          .create();
+
+  private static final Pattern JSON_TEXT = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"");
+
+  /** Keeps Gson from writing the fields of an object. */
+  private static <T> @Nullable TypeAdapter<T> asText(Gson gson, TypeToken<T> type) {
+    if (Stream.of(Map.class, Collection.class, Number.class, Boolean.class)
+        .anyMatch(known -> known.isAssignableFrom(type.getRawType()))) {
+      return null;
+    }
+    return new TypeAdapter<T>() {
+      @Override
+      public void write(JsonWriter out, T value) throws IOException {
+        out.value(value.toString());
+      }
+
+      @Override
+      public T read(JsonReader in) {
+        throw new UnsupportedOperationException("Responses are only written");
+      }
+    }.nullSafe();
+  }
 
   static Response text(HttpResponseStatus status, String text) {
     return new Response(status, TEXT, (text + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  static Response json(String json) {
-    return new Response(HttpResponseStatus.OK, JSON, json.getBytes(StandardCharsets.UTF_8));
+  static Response json(Object value) {
+    return json(HttpResponseStatus.OK, value);
   }
 
-  static Response json(HttpResponseStatus status, Map<String, ?> value) {
-    return new Response(status, JSON, Json.write(value).getBytes(StandardCharsets.UTF_8));
+  static Response json(HttpResponseStatus status, Object value) {
+    return new Response(status, JSON, GSON.toJson(value).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns a refusal as JSON. */
@@ -48,7 +92,8 @@ record Response(HttpResponseStatus status, String type, byte[] content) {
                 .replaceAll(
                     text ->
                         Matcher.quoteReplacement(
-                            Json.write(change.apply(Json.readText(text.group())))));
+                            GSON.toJson(
+                                change.apply(JsonParser.parseString(text.group()).getAsString()))));
     return new Response(status, type, changed.getBytes(StandardCharsets.UTF_8));
   }
 }

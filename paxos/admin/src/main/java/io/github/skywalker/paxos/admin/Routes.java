@@ -255,11 +255,11 @@ final class Routes {
         new GroupSelection(parameters.text("search"), parameters.number("first"), PAGE);
     return node.control()
         .report(parameters.number("node"), selection)
-        .thenApply(report -> Response.json(Json.write(json(report))))
+        .thenApply(report -> Response.json(json(report)))
         .exceptionally(
             failure -> {
               Throwable cause = ClusterWatch.cause(failure);
-              return Response.json(Json.write(Map.of("refusal", Request.reason(cause))));
+              return Response.json(Map.of("refusal", Request.reason(cause)));
             });
   }
 

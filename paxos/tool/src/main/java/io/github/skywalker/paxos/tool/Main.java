@@ -69,8 +69,7 @@ public final class Main {
         new CommandLine(new Main()) {
           @Override
           public ParseResult parseArgs(String... words) {
-            OptionFiles.check(this, words);
-            return super.parseArgs(words);
+            return super.parseArgs(OptionFiles.expand(this, words));
           }
         };
     for (Operation operation : Operations.ALL) {

@@ -25,7 +25,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,9 +119,15 @@ class MainTest {
   }
 
   @Test
-  void aFileOfOptionsWithAByteOrderMarkIsExplained() throws IOException {
-    Path options = Files.writeString(directory.resolve("options"), "\uFEFF--admin 127.0.0.1:1");
-    expect(2, "status @" + options, "begins with a byte order mark");
+  void aFileOfOptionsIsReadAsEditorsSaveIt() throws IOException {
+    Path inner = Files.writeString(directory.resolve("inner"), "\uFEFF--grün\r\n");
+    Path options =
+        Files.writeString(
+            directory.resolve("options"), "\uFEFF# Größe\r\n'@" + inner + "' \"a b\" @@c\r\n");
+    expect(2, "status @" + options, "'--grün', 'a b', '@c'");
+
+    Files.writeString(options, "--help", StandardCharsets.UTF_16);
+    expect(2, "status @" + options, options + " is not text in UTF-8");
   }
 
   private int run(String line) {
@@ -276,12 +282,9 @@ class MainTest {
 
     access.replaceAll(word -> word.replace("127.0.0.1", "localhost"));
     expect(0, "formats --admin-ca " + own.authority(), "finalized");
-    for (String encoding : List.of("UTF-8", "UTF-16LE")) {
-      Path saved = directory.resolve(encoding);
-      Files.writeString(
-          saved, "\uFEFF" + Files.readString(own.authority()), Charset.forName(encoding));
-      expect(0, "formats --admin-ca " + saved, "finalized");
-    }
+    Path saved = directory.resolve("saved");
+    Files.writeString(saved, "\uFEFF" + Files.readString(own.authority()).replace("\n", "\r\n"));
+    expect(0, "formats --admin-ca " + saved, "finalized");
     expect(3, "formats", "add --admin-ca if it uses TLS");
     expect(3, "formats --admin-ca " + other.authority(), "PKIX");
   }

@@ -58,7 +58,7 @@ public final class ConfigFile {
   private void loadOne(Path file) throws IOException {
     Properties properties = new Properties();
     try {
-      properties.load(new StringReader(TextFile.readSettings(file)));
+      properties.load(new StringReader(TextFile.read(file)));
     } catch (IllegalArgumentException escape) {
       throw new IOException(
           file + " has an invalid escape sequence. Write each backslash twice", escape);

@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.saber.config;
 
+import com.google.common.base.Utf8;
 import io.github.skywalker.api.TextFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.security.URIParameter;
@@ -73,9 +75,23 @@ final class JaasFile {
   }
 
   private static Configuration read(Path file) throws IOException {
-    TextFile.requireNoMark(file);
+    String text = TextFile.read(file);
+    // The parser of the JDK opens its file itself, and takes a byte order mark for a part of a
+    // name.
+    if (Files.size(file) == Utf8.encodedLength(text)) {
+      return parse(file, file);
+    }
+    Path copy = Files.createTempFile("jaas", null); // Only its owner can read it.
     try {
-      return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+      return parse(Files.writeString(copy, text), file);
+    } finally {
+      Files.delete(copy);
+    }
+  }
+
+  private static Configuration parse(Path source, Path file) throws IOException {
+    try {
+      return Configuration.getInstance("JavaLoginConfig", new URIParameter(source.toUri()));
     } catch (NoSuchAlgorithmException invalid) {
       // The message of the cause can quote a password.
       throw new IOException(

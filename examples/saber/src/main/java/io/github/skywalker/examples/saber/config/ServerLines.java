@@ -43,7 +43,7 @@ final class ServerLines {
         throw new IllegalArgumentException(
             "The id of this server is missing: write it to " + idFile + ", or give --id");
       }
-      file.set("myid", TextFile.readSettings(idFile));
+      file.set("myid", TextFile.read(idFile));
     }
     int id = file.number("myid", -1, 0, Integer.MAX_VALUE);
     return lines.stream()

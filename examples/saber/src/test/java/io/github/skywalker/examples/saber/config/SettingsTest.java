@@ -37,10 +37,31 @@ class SettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
-  void aFileOfZooKeeperIsReadAndSettingsWithoutEffectAreNamed(String encoding) throws IOException {
-    String mark = encoding.startsWith("UTF") ? "\uFEFF" : "";
-    Files.writeString(directory.resolve("myid"), mark + "2\r\n", Charset.forName(encoding));
+  @ValueSource(strings = {"UTF-16", "ISO-8859-1"})
+  void aFileInAnotherEncodingIsNamed(String encoding) {
+    String message =
+        assertThrows(IOException.class, () -> read("# Größe", Charset.forName(encoding)))
+            .getMessage();
+    assertTrue(message.contains(".cfg is not text in UTF-8"), message);
+  }
+
+  @Test
+  void aJaasFileIsReadAsEditorsSaveIt() throws IOException {
+    Path jaas =
+        Files.writeString(
+            directory.resolve("jaas.conf"),
+            "\uFEFF// users\r\n"
+                + "Server {\r\n"
+                + " a.DigestLoginModule required user_ada=\"grün\";\r\n"
+                + "};\r\n");
+    Settings settings = read("java.security.auth.login.config=" + jaas, UTF_8);
+    assertEquals(Optional.of(Map.of("ada", "grün")), settings.access().saslPasswords());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\uFEFF"})
+  void aFileOfZooKeeperIsReadAndSettingsWithoutEffectAreNamed(String mark) throws IOException {
+    Files.writeString(directory.resolve("myid"), mark + "2\r\n");
     String text =
         """
         tickTime = 3000
@@ -53,7 +74,7 @@ class SettingsTest {
         server.2=127.0.0.1:2889:3889
         server.3=127.0.0.1:2890:3890;2183
         """;
-    Settings settings = read(mark + text.replace("\n", " \r\n"), Charset.forName(encoding));
+    Settings settings = read(mark + text.replace("\n", " \r\n"), UTF_8);
     assertEquals(
         "[1=[::1]:2888, 2=127.0.0.1:2889, 3=127.0.0.1:2890]", settings.members().toString());
     assertEquals("127.0.0.1:2889:3889:participant", settings.self().addresses());

@@ -40,11 +40,9 @@ public final class Program {
           @Override
           public ParseResult parseArgs(String... words) {
             // In a shell command, a word that begins with @ is data, not a file of options.
-            setExpandAtFiles(words.length == 0 || !words[0].equals("shell"));
-            if (isExpandAtFiles()) {
-              OptionFiles.check(this, words);
-            }
-            return super.parseArgs(words);
+            setExpandAtFiles(false);
+            boolean isShell = words.length > 0 && words[0].equals("shell");
+            return super.parseArgs(isShell ? words : OptionFiles.expand(this, words));
           }
         };
     program.addSubcommand(helpCommand(program.getSubcommands().keySet().iterator().next()));

@@ -1,10 +1,11 @@
 package io.github.skywalker.examples.service.cluster;
 
+import io.github.skywalker.api.TextFile;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,9 +83,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort, boolea
       return created;
     }
     Properties stored = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      stored.load(in);
-    }
+    stored.load(new StringReader(TextFile.read(file)));
     int storedNodes = storedValue(file, stored, "nodes", nodes);
     int storedGroups = storedValue(file, stored, "groups", groups);
     require("--groups", storedGroups, 1, defaults.maxGroups());

@@ -1,15 +1,12 @@
 package io.github.skywalker.examples.service.shell;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,23 +82,12 @@ public final class ShellLoop {
       return execute(words);
     }
     if (!isTerminal()) {
-      return executeLines(decode(System.in));
+      return executeLines(new InputStreamReader(System.in, UTF_8));
     }
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       interact(terminal, Path.of(System.getProperty("user.home"), "." + name + "_history"));
       return 0;
     }
-  }
-
-  /** Decodes UTF-16 with a byte order mark, which Windows PowerShell writes, or else UTF-8. */
-  static Reader decode(InputStream bytes) throws IOException {
-    PushbackInputStream text = new PushbackInputStream(bytes);
-    int first = text.read();
-    if (first >= 0) {
-      text.unread(first);
-    }
-    // These two bytes do not occur in UTF-8.
-    return new InputStreamReader(text, first == 0xFF || first == 0xFE ? UTF_16 : UTF_8);
   }
 
   @SuppressWarnings("SystemConsoleNull") // null is handled
@@ -146,7 +132,7 @@ public final class ShellLoop {
       return CommandLine.ExitCode.USAGE;
     }
     if (words.get(0).indexOf('\0') >= 0) {
-      err.println("This line is not text, or is in UTF-16 without a byte order mark. Use UTF-8.");
+      err.println("This line is not text, or is in UTF-16. Use UTF-8.");
       return CommandLine.ExitCode.USAGE;
     }
     return execute(words);

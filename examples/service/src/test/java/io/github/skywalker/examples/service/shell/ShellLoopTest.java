@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -86,17 +87,16 @@ class ShellLoopTest implements ShellLoop.Commands {
   }
 
   @Test
-  void aScriptInUtf16NeedsItsByteOrderMark() throws IOException {
-    assertEquals(0, executeBytes("\uFEFFget kü\r\n".getBytes(UTF_16LE)));
-    assertEquals(0, executeBytes("\uFEFFget b\r\n".getBytes(UTF_16BE)));
-    assertEquals(0, executeBytes(new byte[0]));
+  void aScriptInUtf16IsExplained() throws IOException {
+    assertEquals(2, executeBytes("\uFEFFget kü\r\n".getBytes(UTF_16LE)));
+    assertEquals(2, executeBytes("\uFEFFget b\r\n".getBytes(UTF_16BE)));
     assertEquals(2, executeBytes("get c\r\n".getBytes(UTF_16LE)));
-    assertEquals(List.of("get|kü", "get|b"), executed);
-    assertTrue(err.toString().contains("UTF-16 without a byte order mark"), err::toString);
+    assertEquals(List.of(), executed);
+    assertTrue(err.toString().contains("is in UTF-16. Use UTF-8"), err::toString);
   }
 
   private int executeBytes(byte[] script) throws IOException {
-    return loop.executeLines(ShellLoop.decode(new ByteArrayInputStream(script)));
+    return loop.executeLines(new StringReader(new String(script, StandardCharsets.UTF_8)));
   }
 
   @Test
