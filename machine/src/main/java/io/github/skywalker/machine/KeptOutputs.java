@@ -32,18 +32,17 @@ final class KeptOutputs {
   }
 
   /** Encodes the known outputs of a table, and those that the log has not reached yet. */
-  byte[] encodeWith(RequestRows ofTable, boolean hasFormat8) throws IOException {
+  byte[] encodeWith(RequestRows ofTable) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    write(ofTable, hasFormat8, out);
-    write(rows, hasFormat8, out);
+    write(ofTable, out);
+    write(rows, out);
     return bytes.toByteArray();
   }
 
-  private void write(RequestRows some, boolean hasFormat8, DataOutputStream out)
-      throws IOException {
+  private void write(RequestRows some, DataOutputStream out) throws IOException {
     for (Row row = some.after(null); row != null; row = some.after(row.request())) {
-      byte[] output = outputs.findForFile(row.output(), hasFormat8);
+      byte[] output = outputs.find(row.output());
       if (output != null || row.output() == RequestOutputs.NULL) {
         out.writeLong(row.request().millis());
         out.writeLong(row.request().random());

@@ -102,13 +102,7 @@ final class RequestOutputs {
     return length == LARGE ? 0 : length;
   }
 
-  /** Like {@link #find}, but only for an output that a file of the enabled format can hold. */
-  byte @Nullable [] findForFile(long ticket, boolean hasFormat8) {
-    byte[] output = find(ticket);
-    return output == null || hasFormat8 || output.length <= Short.MAX_VALUE ? output : null;
-  }
-
-  /** Writes an output from {@link #findForFile}. */
+  /** Writes an output with its length. */
   static void write(byte @Nullable [] output, DataOutputStream out) throws IOException {
     if (output == null) {
       out.writeShort(NO_BYTES);

@@ -49,10 +49,10 @@ final class RequestTable {
   /** The format of a table that has requests from before a reset of the time. */
   private static final byte FORMAT_AFTER_RESET = 2;
 
-  /** Like {@link #FORMAT_AFTER_RESET}, with the fingerprint of each request. Format 8 of nodes. */
+  /** Like {@link #FORMAT_AFTER_RESET}, with the fingerprint of each request. */
   private static final byte FORMAT_WITH_COMMANDS = 3;
 
-  /** Like {@link #FORMAT_WITH_COMMANDS}, with the {@link CallerIds}. Format 8 of nodes. */
+  /** Like {@link #FORMAT_WITH_COMMANDS}, with the {@link CallerIds}. */
   private static final byte FORMAT_WITH_CALLERS = 4;
 
   private final RequestOutputs outputs;
@@ -78,9 +78,6 @@ final class RequestTable {
   private long forgottenAheadUpTo;
 
   private long outputBytes;
-
-  /** Whether a request with a fingerprint was added, which shows that format 8 is enabled. */
-  private boolean hasCommands;
 
   /** The outputs up to this request were dropped, because they used too much memory. */
   private @Nullable RequestId droppedUpTo;
@@ -133,7 +130,7 @@ final class RequestTable {
         : FirstResult.Refusal.AHEAD;
   }
 
-  /** Before format 8, an entry has no fingerprint, and each id is read as a time. */
+  /** An entry from before format 8 has no fingerprint, and its id is read as a time. */
   private static boolean isOfCaller(RequestId request, long command) {
     return !request.hasTime() && command != ANY_COMMAND;
   }
@@ -233,7 +230,6 @@ final class RequestTable {
 
   private void put(Row row) {
     rows.put(row);
-    hasCommands |= row.command() != ANY_COMMAND;
     outputBytes += RequestOutputs.smallBytesOf(row.output());
   }
 
@@ -268,7 +264,7 @@ final class RequestTable {
 
   /** Encodes the known outputs for {@link KeptOutputs#load}. */
   byte[] encodeOutputs() throws IOException {
-    return kept.encodeWith(rows, hasCommands);
+    return kept.encodeWith(rows);
   }
 
   /** Forgets all requests, and frees their outputs. */
@@ -281,7 +277,6 @@ final class RequestTable {
     callers.clear();
     forgottenAheadUpTo = 0;
     forgottenUpTo = 0;
-    hasCommands = false;
     droppedUpTo = null;
   }
 
@@ -298,7 +293,6 @@ final class RequestTable {
         rows.copy(),
         forgottenAheadUpTo,
         ahead.copy(),
-        hasCommands,
         callers.copy(),
         sessions);
   }
@@ -313,7 +307,6 @@ final class RequestTable {
     private final RequestRows rows;
     private final long forgottenAheadUpTo;
     private final RequestRows ahead;
-    private final boolean hasCommands;
     private final CallerIds.Copy callers;
     private final byte[] sessions;
     private boolean isClosed;
@@ -324,7 +317,6 @@ final class RequestTable {
         RequestRows rows,
         long forgottenAheadUpTo,
         RequestRows ahead,
-        boolean hasCommands,
         CallerIds.Copy callers,
         byte[] sessions) {
       this.callers = callers;
@@ -333,7 +325,6 @@ final class RequestTable {
       this.rows = rows;
       this.forgottenAheadUpTo = forgottenAheadUpTo;
       this.ahead = ahead;
-      this.hasCommands = hasCommands;
       this.sessions = sessions;
     }
 
@@ -352,24 +343,19 @@ final class RequestTable {
     }
 
     private void write(DataOutputStream out) throws IOException {
-      boolean hasAhead = hasCommands || forgottenAheadUpTo != 0 || !ahead.isEmpty();
-      byte withoutCommands = hasAhead ? FORMAT_AFTER_RESET : FORMAT;
-      byte withCommands = callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS;
-      out.writeByte(hasCommands ? withCommands : withoutCommands);
+      out.writeByte(callers.isEmpty() ? FORMAT_WITH_COMMANDS : FORMAT_WITH_CALLERS);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
       for (Row row = rows.after(null); row != null; row = rows.after(row.request())) {
         write(out, row);
-        byte[] output = outputs.findForFile(row.output(), hasCommands);
+        byte[] output = outputs.find(row.output());
         out.writeBoolean(isKnown(row, output));
         RequestOutputs.write(output, out);
       }
-      if (hasAhead) {
-        out.writeLong(forgottenAheadUpTo);
-        out.writeInt(ahead.size());
-        for (Row row = ahead.after(null); row != null; row = ahead.after(row.request())) {
-          write(out, row);
-        }
+      out.writeLong(forgottenAheadUpTo);
+      out.writeInt(ahead.size());
+      for (Row row = ahead.after(null); row != null; row = ahead.after(row.request())) {
+        write(out, row);
       }
       if (!callers.isEmpty()) {
         callers.write(out);
@@ -377,13 +363,11 @@ final class RequestTable {
       out.write(sessions);
     }
 
-    private void write(DataOutputStream out, Row row) throws IOException {
+    private static void write(DataOutputStream out, Row row) throws IOException {
       out.writeLong(row.request().millis());
       out.writeLong(row.request().random());
       out.writeLong(row.instance());
-      if (hasCommands) {
-        out.writeLong(row.command());
-      }
+      out.writeLong(row.command());
     }
 
     /** Frees the pages that only this copy has. */
@@ -412,7 +396,6 @@ final class RequestTable {
     if (format < FORMAT || format > FORMAT_WITH_CALLERS) {
       throw new IOException("the table of requests has the unknown format " + format);
     }
-    hasCommands = format >= FORMAT_WITH_COMMANDS;
     forgottenUpTo = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
       RequestId request = new RequestId(in.readLong(), in.readLong());
@@ -422,7 +405,7 @@ final class RequestTable {
       byte[] output = RequestOutputs.read(in);
       put(new Row(request, instance, keep(output, isOutputKnown), command));
     }
-    if (format != FORMAT) {
+    if (format >= FORMAT_AFTER_RESET) {
       forgottenAheadUpTo = in.readLong();
       for (int left = in.readInt(); left > 0; left--) {
         RequestId request = new RequestId(in.readLong(), in.readLong());

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.PageFile;
@@ -139,9 +141,8 @@ final class RequestTableTest {
     assertTrue(first(new RequestId(NOW, 1)).isOutputKnown());
   }
 
-  /** Version 0.7.0 reads a length of two bytes, with a sign. */
   @Test
-  void filesHoldAnOutputAbove32KibibytesOnlyInFormat8() throws IOException {
+  void filesHoldAnOutputAbove32Kibibytes() throws IOException {
     for (long command : new long[] {ANY_COMMAND, 5}) {
       for (int length : new int[] {Short.MAX_VALUE, Short.MAX_VALUE + 1}) {
         RequestId request = new RequestId(NOW, 1);
@@ -152,11 +153,10 @@ final class RequestTableTest {
         RequestTable restarted = new RequestTable(store);
         restarted.kept.load(written.encodeOutputs());
         restarted.add(request, command, NOW, 7, null, false);
-        boolean fits = command != ANY_COMMAND || length == Short.MAX_VALUE;
         for (RequestTable read : List.of(throughCheckpoint(written), restarted)) {
           FirstResult.Executed found = executed(read.find(request, command, NOW));
-          assertEquals(fits, found.isOutputKnown());
-          assertArrayEquals(fits ? output : null, (byte[]) found.output());
+          assertTrue(found.isOutputKnown());
+          assertArrayEquals(output, (byte[]) found.output());
         }
       }
     }
@@ -283,9 +283,34 @@ final class RequestTableTest {
   }
 
   @Test
-  void withoutAResetCheckpointsKeepTheFormatThatEarlierVersionsRead() throws IOException {
-    execute(new RequestId(NOW, 1), null);
-    assertEquals(1, table.copy(new byte[0]).encode()[0]);
+  void aTableFromBeforeTheFingerprintsIsRead() throws IOException {
+    for (int format : new int[] {1, 2}) {
+      ByteArrayDataOutput out = ByteStreams.newDataOutput();
+      out.writeByte(format);
+      out.writeLong(0); // No request was forgotten.
+      writeOnlyRow(out, new RequestId(NOW, 1), 7);
+      out.writeBoolean(true);
+      out.writeShort(1);
+      out.writeByte(42);
+      if (format == 2) { // The requests from before a reset of the time.
+        out.writeLong(0);
+        writeOnlyRow(out, new RequestId(NOW + YEAR, 1), 6);
+      }
+      out.writeByte(9); // The sessions.
+
+      assertArrayEquals(new byte[] {9}, table.restore(out.toByteArray()));
+      assertArrayEquals(new byte[] {42}, (byte[]) first(new RequestId(NOW, 1)).output());
+      assertEquals(
+          7, executed(throughCheckpoint(table).find(new RequestId(NOW, 1), 5, NOW)).instance());
+    }
+    assertEquals(6, first(new RequestId(NOW + YEAR, 1)).instance());
+  }
+
+  private static void writeOnlyRow(ByteArrayDataOutput out, RequestId request, long instance) {
+    out.writeInt(1);
+    out.writeLong(request.millis());
+    out.writeLong(request.random());
+    out.writeLong(instance);
   }
 
   @Test

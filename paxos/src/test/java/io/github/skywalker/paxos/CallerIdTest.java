@@ -2,7 +2,6 @@ package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupHandle;
@@ -14,7 +13,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,45 +113,6 @@ final class CallerIdTest {
       assertEquals(Status.CONFLICT, remote.propose(bytes("other"), call("app", 1)).join().status());
       assertEquals("pay1,pay2,pay3", ManagedCluster.text(remote.query(new byte[0]).join()));
     }
-  }
-
-  @Test
-  void anOlderFormatRefusesTheIdsAtOnce(@TempDir Path directory) throws IOException {
-    try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
-      for (int place = 0; place < 3; place++) {
-        cluster.start(place);
-        cluster.stop(place);
-        Files.writeString(cluster.dataDirectory(place).resolve("made-for-format"), "7");
-      }
-      GroupHandle group = cluster.startFirst(3).node(0).group("orders");
-      var unused = group.create(ManagedCluster.TYPE, 3).join();
-      assertNeedsFormat(group.call(bytes("pay1"), call("app", 1)).join());
-      assertNeedsFormat(group.call(bytes("pay1"), call("app", 1).withRequiredVersion(1)).join());
-
-      assertEquals(8, cluster.node(0).control().finalizeUpgrade().join().enabled());
-      assertOutput(1, group);
-      assertOutput(1, cluster.node(1).group("orders"));
-    }
-  }
-
-  @Test
-  void aStaticGroupInAnOlderFormatRefusesTheIds(@TempDir Path directory) throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      for (int id = 1; id <= 3; id++) {
-        cluster.start(id);
-        cluster.stop(id);
-        Files.writeString(cluster.dataDirectory(id).resolve("made-for-format"), "7");
-      }
-      cluster.startFounders().node(1).ready().join();
-      assertEquals(7, cluster.node(1).formats().enabled());
-      assertNeedsFormat(cluster.node(1).propose(0, bytes("pay1"), call("app", 1)).join());
-    }
-  }
-
-  private static void assertNeedsFormat(ProposeResult result) {
-    assertEquals(Status.UNAVAILABLE, result.status(), result::toString);
-    assertTrue(result.detail().contains("needs format 8"), result::toString);
-    assertFalse(result.isVersionTooLow());
   }
 
   @Test

@@ -18,7 +18,6 @@ import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.client.VirtualClient;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -123,33 +122,24 @@ final class FaultyCounters implements AutoCloseable {
   }
 
   FaultyCounters(Path directory, int keptInstances) throws IOException {
-    this(directory, keptInstances, false, true, false);
+    this(directory, keptInstances, false, true);
   }
 
   /** Starts ephemeral nodes. Place 0 has a world whose messages a test can lose. */
   static FaultyCounters ephemeral(Path directory) throws IOException {
-    return new FaultyCounters(directory, 5, true, true, false);
+    return new FaultyCounters(directory, 5, true, true);
   }
 
   static FaultyCounters ephemeralWithWholeLogs(Path directory) throws IOException {
-    return new FaultyCounters(directory, 1000, true, true, false);
-  }
-
-  /** Starts nodes whose upgrade from version 0.7.0 is not finalized. */
-  static FaultyCounters inFormat7(Path directory) throws IOException {
-    return new FaultyCounters(directory, 1000, false, true, true);
+    return new FaultyCounters(directory, 1000, true, true);
   }
 
   static FaultyCounters withoutCheckpoints(Path directory) throws IOException {
-    return new FaultyCounters(directory, 5, false, false, false);
+    return new FaultyCounters(directory, 5, false, false);
   }
 
   private FaultyCounters(
-      Path directory,
-      int keptInstances,
-      boolean isEphemeral,
-      boolean hasCheckpoints,
-      boolean hasFormat7)
+      Path directory, int keptInstances, boolean isEphemeral, boolean hasCheckpoints)
       throws IOException {
     this.keptInstances = keptInstances;
     this.isEphemeral = isEphemeral;
@@ -157,11 +147,6 @@ final class FaultyCounters implements AutoCloseable {
     cluster = new ManagedCluster(directory, PLACES);
     if (isEphemeral) {
       cluster.worlds.put(0, new HookedWorld());
-    }
-    for (int place = 0; hasFormat7 && place < 3; place++) {
-      start(place);
-      cluster.stop(place);
-      Files.writeString(cluster.dataDirectory(place).resolve("made-for-format"), "7");
     }
     for (int place = 0; place < 3; place++) {
       start(place);

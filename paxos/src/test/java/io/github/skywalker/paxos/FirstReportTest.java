@@ -41,7 +41,7 @@ final class FirstReportTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aNewNodeIsUnreadyUntilItsReportIsAcknowledged(boolean isEphemeral) throws IOException {
-    lab = isEphemeral ? FaultyCounters.ephemeral(directory) : FaultyCounters.inFormat7(directory);
+    lab = isEphemeral ? FaultyCounters.ephemeral(directory) : new FaultyCounters(directory, 1000);
 
     Node node = startWithoutReports();
     Wait.slowly(10, "an unready node").throughout(() -> !node.health().isReady());
@@ -70,7 +70,6 @@ final class FirstReportTest {
     assertTrue(group().hasMember(lab.cluster.id(NEW)), group().toString());
   }
 
-  /** A node of version 0.7.0 is ready at that time. */
   @Test
   void aGroupShrinksAndGrowsAgainIfAMemberClosesBeforeTheReport() throws IOException {
     lab = FaultyCounters.ephemeral(directory);

@@ -12,7 +12,6 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -151,46 +150,6 @@ final class NamedStateTest {
 
       lab.startWitness(WITNESS);
       Wait.seconds(30).until(() -> lab.resolve(0, 0).status(), Status.OK::equals);
-    }
-  }
-
-  /** Version 0.7.0 would take a witness with a stored decision for overruled. */
-  @Test
-  void inFormat7AWitnessStoresNoDecisionAndIsNotNeededForOne() throws IOException {
-    try (FaultyCounters lab = FaultyCounters.inFormat7(directory)) {
-      replaceThirdByWitness(lab);
-      assertEquals(7, lab.cluster.node(WITNESS).formats().enabled());
-      outvoteFirst(lab);
-
-      assertEquals(Status.OK, lab.resolve(0, 0).status());
-      lab.await(1, State.SERVING);
-      lab.write("x", 1);
-      assertEquals(25, lab.read(1));
-
-      lab.cluster.stop(1);
-      lab.cluster.stop(WITNESS);
-      assertEquals(Status.OK, lab.resolve(0, 0).status());
-      String file = "groups/" + lab.group + "/different-states";
-      assertTrue(Files.exists(lab.cluster.dataDirectory(0).resolve(file)));
-      assertFalse(Files.exists(lab.cluster.dataDirectory(WITNESS).resolve(file)));
-    }
-  }
-
-  @Test
-  void aNodeThatAnswersLikeVersion070CanBeNamed() throws IOException {
-    try (FaultyCounters lab = FaultyCounters.inFormat7(directory)) {
-      lab.hook(0).alters =
-          message ->
-              message.hasMachinesTold()
-                  ? message.toBuilder()
-                      .setMachinesTold(message.getMachinesTold().toBuilder().clearSaving())
-                      .build()
-                  : message;
-      outvoteFirst(lab);
-
-      assertEquals(Status.OK, lab.resolve(1, 0).status());
-
-      lab.awaitCounts(24, 24, 24);
     }
   }
 

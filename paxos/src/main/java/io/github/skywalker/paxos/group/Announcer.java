@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -35,21 +34,14 @@ public final class Announcer {
   private final Network network;
   private final RunLoop loop;
   private final Clock clock;
-  private final BooleanSupplier mayCombine;
 
   /** The groups that have held an announcement since the timer was set; empty without a timer. */
   private List<Holder> senders = new ArrayList<>();
 
-  /**
-   * Creates the announcer of a loop.
-   *
-   * @param mayCombine whether all peers understand a message with the announcements of many groups
-   */
-  public Announcer(Network network, RunLoop loop, Clock clock, BooleanSupplier mayCombine) {
+  public Announcer(Network network, RunLoop loop, Clock clock) {
     this.network = network;
     this.loop = loop;
     this.clock = clock;
-    this.mayCombine = mayCombine;
   }
 
   /** Calls {@link Holder#release} soon. */
@@ -75,15 +67,14 @@ public final class Announcer {
   }
 
   private void send(int peer, List<Announcement> all) {
-    if (all.size() > 1 && mayCombine.getAsBoolean()) {
-      for (List<Announcement> part : Lists.partition(all, AnnouncementCodec.MAX_GROUPS)) {
-        network.send(peer, Network.Lane.PROMPT, AnnouncementCodec.write(part));
-      }
+    if (all.size() == 1) {
+      Announcement only = all.get(0);
+      network.sendEncoded(
+          peer, Objects.requireNonNull(Phase2Codec.write(only.group(), only.chosen())), false);
       return;
     }
-    for (Announcement each : all) {
-      network.sendEncoded(
-          peer, Objects.requireNonNull(Phase2Codec.write(each.group(), each.chosen())), false);
+    for (List<Announcement> part : Lists.partition(all, AnnouncementCodec.MAX_GROUPS)) {
+      network.send(peer, Network.Lane.PROMPT, AnnouncementCodec.write(part));
     }
   }
 }

@@ -15,12 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the machines understand a command, before it enters the log. Rule E18. The
- * parameter {@code hasFormat} says whether all nodes have {@link #FORMAT}. Thread: any.
+ * Decides whether the machines understand a command, before it enters the log. Rule E18.
+ *
+ * <p>Thread: any.
  */
 final class CommandChecks {
-  /** The first format whose entries have {@link EntryChecks}. */
-  static final int FORMAT = 8;
 
   private static final Logger log = LoggerFactory.getLogger(CommandChecks.class);
 
@@ -41,27 +40,26 @@ final class CommandChecks {
   }
 
   /** Returns the checks of the entry with one command. */
-  EntryChecks of(int machine, byte[] command, ProposeOptions how, boolean hasFormat) {
-    CommandCheck check = checkOf(machine, hasFormat);
-    return of(check == null ? Validity.UNCHECKED : run(check, command.clone()), how, hasFormat);
+  EntryChecks of(int machine, byte[] command, ProposeOptions how) {
+    CommandCheck check = checkOf(machine);
+    return of(check == null ? Validity.UNCHECKED : run(check, command.clone()), how);
   }
 
   /** Returns the checks of the entry with one command. */
-  EntryChecks of(int machine, ByteString command, ProposeOptions how, boolean hasFormat) {
-    CommandCheck check = checkOf(machine, hasFormat);
-    return of(
-        check == null ? Validity.UNCHECKED : run(check, command.toByteArray()), how, hasFormat);
+  EntryChecks of(int machine, ByteString command, ProposeOptions how) {
+    CommandCheck check = checkOf(machine);
+    return of(check == null ? Validity.UNCHECKED : run(check, command.toByteArray()), how);
   }
 
-  private static EntryChecks of(Validity validity, ProposeOptions how, boolean hasFormat) {
-    return EntryChecks.of(validity, how.requestId().isPresent() && hasFormat);
+  private static EntryChecks of(Validity validity, ProposeOptions how) {
+    return EntryChecks.of(validity, how.requestId().isPresent());
   }
 
   /**
    * Returns the checks of a run; null if a command is invalid, and so needs an entry of its own.
    */
-  @Nullable EntryChecks ofRun(int machine, List<ByteString> commands, boolean hasFormat) {
-    CommandCheck check = checkOf(machine, hasFormat);
+  @Nullable EntryChecks ofRun(int machine, List<ByteString> commands) {
+    CommandCheck check = checkOf(machine);
     if (check == null) {
       return EntryChecks.NONE;
     }
@@ -73,8 +71,8 @@ final class CommandChecks {
     return EntryChecks.of(Validity.VALID, false);
   }
 
-  private @Nullable CommandCheck checkOf(int machine, boolean hasFormat) {
-    return byMachine.isEmpty() || !hasFormat ? null : byMachine.get(machine);
+  private @Nullable CommandCheck checkOf(int machine) {
+    return byMachine.isEmpty() ? null : byMachine.get(machine);
   }
 
   private static Validity run(CommandCheck check, byte[] command) {

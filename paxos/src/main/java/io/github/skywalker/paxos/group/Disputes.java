@@ -39,13 +39,12 @@ public final class Disputes {
   private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
   private final GroupContext context;
-  private final NodeServices services;
   private final LifeLoop life;
   private final ReplicaSurvey survey;
   private final StateComparison comparison;
   private final MemberRoles roles;
 
-  /** Null if the node keeps its data in memory, or the nodes answer no surveys. */
+  /** Null if the node keeps its data in memory. */
   private final @Nullable GroupCheckpoints kept;
 
   /**
@@ -59,10 +58,9 @@ public final class Disputes {
 
   Disputes(ReplicaParts parts, @Nullable GroupCheckpoints kept) {
     this.context = parts.context();
-    this.services = parts.services();
     this.life = parts.life();
     this.survey = parts.survey();
-    this.comparison = services.peers().comparison();
+    this.comparison = parts.services().peers().comparison();
     this.roles = parts.roles();
     this.kept = kept;
   }
@@ -100,8 +98,7 @@ public final class Disputes {
     if (files == null || life.view().hasEnded()) {
       return result(
           Status.UNAVAILABLE,
-          "a decision needs a running replica with a data directory in format 4 or later. Finalize"
-              + " the upgrade, or use another node");
+          "a decision needs a running replica with a data directory. Use another node");
     }
     Call call = new Call(node, life.view().dispute().decision(), files, null);
     return ask()
@@ -354,7 +351,7 @@ public final class Disputes {
 
   /** Waits until the decision is on the disk, and the running replicas know it. */
   private CompletableFuture<ControlResult> announce(Call call) {
-    return ask(services.witnessesKeepDecisions() ? survey::askWithWitnesses : survey::ask)
+    return ask(survey::askWithWitnesses)
         .thenComposeAsync(
             answers -> {
               DisputeState known = life.view().dispute();
@@ -389,9 +386,7 @@ public final class Disputes {
               context.labels().ofNode(node)));
     }
     List<Integer> told = new ArrayList<>(roles.full());
-    if (services.witnessesKeepDecisions()) {
-      told.addAll(roles.witnesses());
-    }
+    told.addAll(roles.witnesses());
     List<Integer> silent = told.stream().filter(each -> !answers.containsKey(each)).toList();
     return Majority.isReached(silent.size(), told.size())
         ? result(

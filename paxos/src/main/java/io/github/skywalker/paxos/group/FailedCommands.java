@@ -46,7 +46,7 @@ public final class FailedCommands {
   private final ReplicaParts parts;
   private final LifeLoop life;
 
-  /** Null unless all nodes answer surveys, and know the entry that skips a command. */
+  /** Null if the node keeps its data in memory. */
   private final @Nullable GroupCheckpoints kept;
 
   FailedCommands(ReplicaParts parts, @Nullable GroupCheckpoints kept) {
@@ -196,10 +196,7 @@ public final class FailedCommands {
                 + failure.describe(context.labels())
                 + commandsOf(failure));
       } else if (kept == null) {
-        end(
-            Status.UNAVAILABLE,
-            "a command can be skipped only by nodes with data directories in format 4: finalize the"
-                + " upgrade, and restart the nodes of the group");
+        end(Status.UNAVAILABLE, "a command can be skipped only by nodes with data directories");
       } else {
         long next = parts.view().chosenUpTo() + 1; // Before the survey: Rule K3.
         life.step(new LifeEvent.SkipPlanned(next));

@@ -282,19 +282,9 @@ public final class Group {
     }
 
     @Override
-    public boolean canHaveTime() {
-      return services.peers().clocks().isUsed();
-    }
-
-    @Override
     public boolean doubtsStoredState() {
       StoredStateCheck check = storedStateCheck;
       return check != null && check.isOpen();
-    }
-
-    @Override
-    public boolean canCheckCommands() {
-      return services.resources().storage().directory().finalizedFormat() >= CommandChecks.FORMAT;
     }
 
     @Override
@@ -391,11 +381,11 @@ public final class Group {
   }
 
   public Disputes disputes() {
-    return new Disputes(parts, services.canRepair() ? kept : null);
+    return new Disputes(parts, kept);
   }
 
   public FailedCommands failedCommands() {
-    return new FailedCommands(parts, services.canRepair() ? kept : null);
+    return new FailedCommands(parts, kept);
   }
 
   public int id() {

@@ -121,20 +121,15 @@ public final class GroupCopies {
   public CompletableFuture<Boolean> confirm(
       Remainder.Step step, List<Integer> leaving, List<Integer> remaining, long needed) {
     CompletableFuture<Function<Integer, Copy>> copies = new CompletableFuture<>();
-    if (parts.services().canRepair()) {
-      List<Integer> all = Stream.concat(leaving.stream(), remaining.stream()).toList();
-      Supplier<List<Integer>> asked = () -> all.stream().filter(this::canAnswer).toList();
-      Consumer<SortedMap<Integer, MachinesTold>> done =
-          answers -> {
-            Survey survey = ReplicaSurvey.read(answers);
-            SurveyedWaits waits = new SurveyedWaits(parts.life().view().dispute(), answers);
-            copies.complete(node -> waits.counted(told(node, survey), leaving.contains(node)));
-          };
-      Runnable ask = () -> parts.survey().ask(asked, done);
-      parts.context().loop().execute(ask);
-    } else {
-      copies.complete(this::heard); // Older nodes do not answer, and end a replica at any fault.
-    }
+    List<Integer> all = Stream.concat(leaving.stream(), remaining.stream()).toList();
+    Supplier<List<Integer>> asked = () -> all.stream().filter(this::canAnswer).toList();
+    Consumer<SortedMap<Integer, MachinesTold>> done =
+        answers -> {
+          Survey survey = ReplicaSurvey.read(answers);
+          SurveyedWaits waits = new SurveyedWaits(parts.life().view().dispute(), answers);
+          copies.complete(node -> waits.counted(told(node, survey), leaving.contains(node)));
+        };
+    parts.context().loop().execute(() -> parts.survey().ask(asked, done));
     return copies.thenApply(known -> decide(step, remainder(leaving, remaining, needed, known)));
   }
 

@@ -194,7 +194,7 @@ final class GroupSender implements Announcer.Holder {
         source.serve(send.to(), answer);
         continue;
       }
-      if (exchange.takes(message) && source.decision().round() == 0) { // Rule H14.
+      if (ReadExchange.takes(message) && source.decision().round() == 0) { // Rule H14.
         exchange.add(send.to(), group, message);
         continue;
       }

@@ -133,11 +133,6 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
         && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
   }
 
-  /** Whether all nodes know the entry that raises versions. */
-  private boolean hasFormat4() {
-    return services.resources().storage().directory().finalizedFormat() >= 4;
-  }
-
   private IntStream machineIds() {
     return options.machines().stream().mapToInt(StateMachine::machineId);
   }
@@ -179,7 +174,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     GroupView view = status.view();
     if (isNew()) {
       return firstRaise(view);
-    } else if (!hasFormat4() || !options.autoRaiseVersions() || !allMembersAreAhead(view)) {
+    } else if (!options.autoRaiseVersions() || !allMembersAreAhead(view)) {
       return null;
     }
     Nodes nodes = nodes(view);
@@ -264,7 +259,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   private MachineVersions expected(GroupView view) {
     if (isNew()) {
       return firstVersions(nodes(view));
-    } else if (!options.autoRaiseVersions() || !hasFormat4()) {
+    } else if (!options.autoRaiseVersions()) {
       return view.versions();
     }
     Nodes nodes = nodes(view);
@@ -300,11 +295,6 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
     }
     if (view.membership().members().isEmpty()) {
       reasons.add("this node does not know the members yet");
-    }
-    if (!hasFormat4()) {
-      reasons.add(
-          "versions need format 4, so run \"skywalker finalize-upgrade\" when all nodes have the"
-              + " new library");
     }
     return reasons.isEmpty() ? null : String.join("; ", reasons);
   }

@@ -52,7 +52,6 @@ final class LifeInputs {
             .count();
     return new Situation(
         now,
-        kept != null && services.canRepair(),
         roles.full(),
         roles.isFull(context.node()) ? view.membership().majority() - (int) witnesses : 0,
         view.chosenUpTo(),

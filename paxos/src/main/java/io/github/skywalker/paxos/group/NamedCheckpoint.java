@@ -78,7 +78,8 @@ final class NamedCheckpoint {
     MachinesTold.Saving saving = answer.getSaving();
     long now = context.clock().nanos();
     activeAt = saving.getIsRunning() ? now : activeAt;
-    if (answer.getGeneration() != generation || !answer.hasSaving()) { // Version 0.7.0 saves none.
+    // A node without a data directory saves nothing.
+    if (answer.getGeneration() != generation || !answer.hasSaving()) {
       ended.complete(checkMachines(answer));
     } else if (saving.getCheckpoint() >= wanted) {
       instance = saving.getCheckpoint();

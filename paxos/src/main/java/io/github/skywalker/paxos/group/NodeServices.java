@@ -64,19 +64,9 @@ public record NodeServices(
     return resources.labels();
   }
 
-  /** Returns whether all nodes answer surveys and requests for a state, as from format 4 on. */
-  boolean canRepair() {
-    return resources.storage().directory().finalizedFormat() >= 4;
-  }
-
-  /** Returns whether witnesses store the decisions in disputes, as from format 8 on. Rule H14. */
-  boolean witnessesKeepDecisions() {
-    return resources.storage().directory().finalizedFormat() >= 8;
-  }
-
   /** Returns whether one of some members can send its state to this node. Rule H2. */
   boolean canFetchState(Membership members) {
-    return canRepair() && !peers.grants.rolesOf(members).fullExcept(resources.nodeId()).isEmpty();
+    return !peers.grants.rolesOf(members).fullExcept(resources.nodeId()).isEmpty();
   }
 
   /**

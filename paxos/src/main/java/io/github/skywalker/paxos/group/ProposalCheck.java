@@ -7,7 +7,6 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.network.requests.CallerRefusals;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.QueueLimit;
 import io.github.skywalker.paxos.group.checkpoint.NewMachines;
@@ -41,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The machine is new, and a member does not have it: UNAVAILABLE.
  *   <li>The group has not reached the version that the proposal requires, or is new and about to
  *       reach its first one: UNAVAILABLE.
- *   <li>The machine or the request id needs the time of the group, which has none yet: UNAVAILABLE.
- *   <li>The request id has no time, and format 8 is not enabled: UNAVAILABLE.
+ *   <li>The machine needs the time of the group, which has none yet: UNAVAILABLE.
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
  *   <li>The machines lag too far behind, or the successor of this closing node does: OVERLOADED.
@@ -57,10 +55,8 @@ public final class ProposalCheck {
 
   /** The reason for which proposals that need the time are refused. */
   public static final String NO_TIME =
-      "the proposal or its machine needs the time of the group, which has none yet. In a new"
-          + " cluster, the group gets a time when a majority of its founders runs. After an"
-          + " upgrade, run \"skywalker finalize-upgrade\" or call control().finalizeUpgrade when"
-          + " all nodes run the new version";
+      "a machine needs the time of the group, which has none yet. The group gets a time when a"
+          + " majority of its members runs";
 
   /** Such a state may be from another history, and skip new commands. Rule V7. */
   private static final String STATE_IN_DOUBT =
@@ -102,14 +98,8 @@ public final class ProposalCheck {
     /** Returns the size of the decided values that are not applied yet. */
     long unappliedBytes();
 
-    /** Returns whether new values get a time. */
-    boolean canHaveTime();
-
     /** See {@link StoredStateCheck#isOpen}. */
     boolean doubtsStoredState();
-
-    /** Returns whether all nodes have {@link CommandChecks#FORMAT}. */
-    boolean canCheckCommands();
 
     /** Returns the time until a majority of the nodes can have answered. */
     long roundTripNanos();
@@ -244,11 +234,6 @@ public final class ProposalCheck {
     return CommandChecks.of(options.machines());
   }
 
-  /** See {@link Facts#canCheckCommands}. */
-  boolean canCheckCommands() {
-    return facts.canCheckCommands();
-  }
-
   /** See {@link Quota#line}. */
   RoomLine line() {
     return pending.line();
@@ -333,15 +318,8 @@ public final class ProposalCheck {
     if (tooEarly != null) {
       return ProposeResult.of(Status.UNAVAILABLE, tooEarly);
     }
-    boolean lacksTime =
-        timedMachines.contains(machine)
-            ? !now.hasTime()
-            : how.requestId().isPresent() && !facts.canHaveTime();
-    if (lacksTime) {
+    if (timedMachines.contains(machine) && !now.hasTime()) {
       return ProposeResult.of(Status.UNAVAILABLE, NO_TIME);
-    }
-    if (CallerRefusals.concern(how) && !facts.canCheckCommands()) {
-      return CallerRefusals.OLD_FORMAT;
     }
     OptionalLong fence = how.masterVersion();
     Optional<Master> master = now.master();

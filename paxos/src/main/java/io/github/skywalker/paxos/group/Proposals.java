@@ -180,14 +180,7 @@ public final class Proposals {
     if (accept(value.length, how, callback, now)) {
       int machine = how.machineId().orElse(options.machines().get(0).machineId());
       byte[] own = value.clone(); // The caller may use its array again.
-      enqueue(
-          machine,
-          own,
-          commands.of(machine, own, how, check.canCheckCommands()),
-          own.length,
-          how,
-          callback,
-          now);
+      enqueue(machine, own, commands.of(machine, own, how), own.length, how, callback, now);
     }
   }
 
@@ -221,9 +214,7 @@ public final class Proposals {
       enqueue(
           Entry.SESSION,
           encode(step, value == null ? ByteString.EMPTY : value),
-          value == null
-              ? EntryChecks.NONE
-              : commands.of(step.machine(), value, how, check.canCheckCommands()),
+          value == null ? EntryChecks.NONE : commands.of(step.machine(), value, how),
           bytes,
           how,
           ofLibrary(callback),
@@ -234,7 +225,7 @@ public final class Proposals {
   /**
    * Queues consecutive proposals of a session without options as one entry, like {@link
    * #proposeInSession}. The output of the result is a {@code RunResults}; a result without an
-   * output applies to all proposals. Needs format 4.
+   * output applies to all proposals.
    *
    * @param first the step of the first proposal; its machine is 0 for the only one of the group
    * @return false if they cannot all be accepted. None is queued then, and nothing is called.
@@ -253,7 +244,7 @@ public final class Proposals {
       return false;
     }
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
-    EntryChecks checks = commands.ofRun(machine, values, check.canCheckCommands());
+    EntryChecks checks = commands.ofRun(machine, values);
     if (checks == null) {
       check.release(values.size(), bytes);
       return false;
@@ -366,7 +357,7 @@ public final class Proposals {
       last = new CompletableFuture<>();
       EntryChecks checks =
           step.hasDeliver()
-              ? commands.of(machine, step.getDeliver().getCommand(), how, check.canCheckCommands())
+              ? commands.of(machine, step.getDeliver().getCommand(), how)
               : EntryChecks.NONE;
       enqueue(Entry.FEED, payload, checks, counted, how, ofLibrary(last::complete), now);
     }

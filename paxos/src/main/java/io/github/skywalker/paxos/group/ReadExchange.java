@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /**
  * Sends the requests and answers that confirm the reads of all groups of one loop, in one message
@@ -24,28 +23,19 @@ import java.util.function.BooleanSupplier;
 public final class ReadExchange {
   private final Network network;
   private final Executor loop;
-  private final BooleanSupplier mayCombine;
 
   /** The messages for each peer; empty unless a task for them waits. */
   private Map<Integer, List<Decoded>> gathered = new TreeMap<>();
 
-  /**
-   * Creates the exchange of a loop.
-   *
-   * @param mayCombine whether all peers understand a message with the confirmations of many groups
-   */
-  public ReadExchange(Network network, Executor loop, BooleanSupplier mayCombine) {
+  public ReadExchange(Network network, Executor loop) {
     this.network = network;
     this.loop = loop;
-    this.mayCombine = mayCombine;
   }
 
   /** Whether a message confirms reads, and can be shared. Those of leases have no ticket. */
-  boolean takes(Message message) {
-    boolean isForReads =
-        (message instanceof Message.Confirm asked && asked.ticket() != 0)
-            || (message instanceof Message.Confirmed answer && answer.ticket() != 0);
-    return isForReads && mayCombine.getAsBoolean();
+  static boolean takes(Message message) {
+    return (message instanceof Message.Confirm asked && asked.ticket() != 0)
+        || (message instanceof Message.Confirmed answer && answer.ticket() != 0);
   }
 
   /** Sends a message soon, for which {@link #takes} holds. */

@@ -317,7 +317,7 @@ public final class ReplicaSurvey {
     if (!context.isWitness()) {
       waits().learn(node, question);
     }
-    if (question.getPlansSkip()) { // Version 0.7.0 does not tell the instance.
+    if (question.getPlansSkip()) {
       long planned = question.getDispute().getSkipPlannedAt();
       life.step(new LifeEvent.SkipPlanned(Math.max(planned, status.view().chosenUpTo() + 1)));
     }
@@ -367,8 +367,7 @@ public final class ReplicaSurvey {
   private void learn(Decision decision, @Nullable Evidence evidence) {
     if (!context.isWitness()) {
       life.step(new LifeEvent.DisputeLearned(decision, evidence));
-    } else if (services.witnessesKeepDecisions()
-        && decision.supersedes(life.view().dispute().decision())) {
+    } else if (decision.supersedes(life.view().dispute().decision())) {
       life.step(new LifeEvent.DisputeLearned(decision, null));
       ask(answers -> {});
     }
@@ -439,7 +438,6 @@ public final class ReplicaSurvey {
         .setDeletedUpTo(Math.max(status.coveredUpTo(), cleanedUpTo))
         .setMayDelete(present.mayDelete())
         .setDispute(DisputeCodec.write(present.dispute()))
-        .setFollowsAllDecisions(true)
         .setGeneration(life.generation())
         .setIsRevocable(present.isRevocable());
     CheckpointScheduler scheduler = present.isRevocable() ? host.checkpoints() : null;

@@ -23,7 +23,6 @@ import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.protocol.heartbeats.Heartbeats;
 import io.github.skywalker.paxos.protocol.heartbeats.Hosting;
 import io.github.skywalker.paxos.protocol.heartbeats.Participation;
-import io.github.skywalker.paxos.protocol.heartbeats.WallClocks;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.Mailbox;
@@ -34,7 +33,6 @@ import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.storage.LogStore;
-import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ThreadSafeQueue;
@@ -65,7 +63,6 @@ final class HeartbeatLoop {
   private final int self;
   private final Heartbeats heartbeats;
   private final Grants grants;
-  private final WallClocks clocks;
   private final long periodNanos;
   private final Loops loops;
   private final RunLoop loop;
@@ -76,7 +73,6 @@ final class HeartbeatLoop {
   private final PeerGroups peerGroups;
   private final NodePeers peers;
   private final LogStore log;
-  private final NodeDirectory directory;
   private final ChangedGroups changes;
   private final Runnable onBeat;
   private final BooleanSupplier cannotOpen;
@@ -106,9 +102,6 @@ final class HeartbeatLoop {
 
   private long lapseAt;
 
-  /** Whether the leaders were woken because new values now get a time (Rule T1). */
-  private boolean timeTold;
-
   /** The change number that {@link #informedPeers} asks for; 0 before its first call. */
   private long firstReport;
 
@@ -137,7 +130,6 @@ final class HeartbeatLoop {
     this.peers = peers;
     this.heartbeats = peers.heartbeats;
     this.grants = peers.grants;
-    this.clocks = peers.clocks;
     this.network = peers.network;
     this.peerDirectory = peers.directory;
     this.peerGroups = peers.hosted;
@@ -146,7 +138,6 @@ final class HeartbeatLoop {
     this.loop = loops.ofHeartbeats();
     this.clock = resources.clock();
     this.log = resources.storage().log();
-    this.directory = resources.storage().directory();
     this.changes = resources.changes();
     this.groups = groups;
     this.onBeat = onBeat;
@@ -238,10 +229,6 @@ final class HeartbeatLoop {
   private void sendAndControl() {
     collectChanges();
     sendToAll();
-    if (!timeTold && clocks.isUsed()) {
-      timeTold = true;
-      events.heldGrantChanged(PeerEvents.ALL_PEERS);
-    }
     heartbeats.setTransfers(transfers());
     onBeat.run();
     raiser.check();
@@ -314,7 +301,6 @@ final class HeartbeatLoop {
   }
 
   private void collectChanges() {
-    boolean mayAdvance = directory.finalizedFormat() >= 7;
     long wallMillis = clock.wallMillis();
     for (Group group = changed.poll(); group != null; group = changed.poll()) {
       HeartbeatState.News news = group.heartbeats().take();
@@ -324,7 +310,7 @@ final class HeartbeatLoop {
       if (news == HeartbeatState.News.STATE
           || !heartbeats
               .groups()
-              .advanced(group.id(), group.view().chosenUpTo(), group.storedUpTo(), mayAdvance)) {
+              .advanced(group.id(), group.view().chosenUpTo(), group.storedUpTo())) {
         heartbeats.groups().changed(stateOf(group));
         raiser.changed(group);
         passEndedPeers(group);

@@ -36,6 +36,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.changes.WorkList;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RequestBounds;
+import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * The third stage of a node: its groups, and the tasks that run for all of them with each
@@ -155,6 +155,7 @@ public final class NodeGroups {
   }
 
   private NodeServices.Peers peerServices() {
+    List<RunLoop> loops = resources.loops().ofGroups();
     return new NodeServices.Peers(
         peers.network,
         peers.grants,
@@ -173,25 +174,9 @@ public final class NodeGroups {
         peers.facts,
         firstMasters,
         witnessLog,
-        new PeerEvents(
-            resources.loops().ofHeartbeats(), resources.loops().ofGroups(), resources.clock()),
-        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::announcer).toList(),
-        IntStream.range(0, resources.options().groupLoops()).mapToObj(this::exchange).toList());
-  }
-
-  private ReadExchange exchange(int loop) {
-    return new ReadExchange(
-        peers.network,
-        resources.loops().ofGroup(loop),
-        () -> resources.storage().directory().finalizedFormat() >= 8);
-  }
-
-  private Announcer announcer(int loop) {
-    return new Announcer(
-        peers.network,
-        resources.loops().ofGroup(loop),
-        resources.clock(),
-        () -> resources.storage().directory().finalizedFormat() >= 7);
+        new PeerEvents(resources.loops().ofHeartbeats(), loops, resources.clock()),
+        loops.stream().map(loop -> new Announcer(peers.network, loop, resources.clock())).toList(),
+        loops.stream().map(loop -> new ReadExchange(peers.network, loop)).toList());
   }
 
   private NodeServices.Limits limits() {

@@ -143,7 +143,6 @@ public final class NodeMonitors {
                 peers.hosted.contacts(),
                 links.links().cut(),
                 resources.storage().directory().awaitsFormat(),
-                resources.storage().directory().finalizedFormat(),
                 witnessLog.isOverfull());
     this.groupChecks =
         List.of(

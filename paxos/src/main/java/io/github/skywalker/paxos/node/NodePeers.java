@@ -95,7 +95,7 @@ public final class NodePeers {
             options, storage.directory(), groups, loops.background(), resources.labels());
     this.outrunCopies = new OutrunCopies(clock, resources.labels());
     this.steadyClock = new SteadyClock(clock);
-    this.clocks = new WallClocks(steadyClock, storage::allowsTime, options.maxClockDriftPpm());
+    this.clocks = new WallClocks(steadyClock, options.maxClockDriftPpm());
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
     if (options.witness()) {
@@ -104,7 +104,7 @@ public final class NodePeers {
     this.facts =
         new FactReader(
             resources.nodeId(), open.readOnly(), hosted, grants, clock, grants::isWitness);
-    this.shortages = new Shortages(facts::isUp, () -> storage.directory().finalizedFormat() >= 4);
+    this.shortages = new Shortages(facts::isUp);
     this.fullDisks = shortages.disks();
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);

@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 final class WitnessGroups {
 
-  private static final int FORMAT = 4;
   private static final Logger log = LoggerFactory.getLogger(WitnessGroups.class);
 
   private final NodeResources resources;
@@ -81,7 +80,7 @@ final class WitnessGroups {
 
   /** Opens the groups that full nodes have reported since the last call. */
   void check() {
-    if (!isActive() || resources.storage().directory().finalizedFormat() < FORMAT) {
+    if (!isActive()) {
       return;
     }
     for (int id : reported.nextRound()) {

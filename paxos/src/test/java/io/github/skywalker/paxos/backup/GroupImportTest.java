@@ -351,31 +351,6 @@ class GroupImportTest extends ImportFixture {
   }
 
   @Test
-  void anImportNeedsFormat8() throws IOException {
-    Path state = state("export", "1000");
-    for (int id = 1; id <= 3; id++) {
-      startStatic(id).close();
-      Files.writeString(directory.resolve("static-" + id).resolve("made-for-format"), "7");
-    }
-    Node node = startStatics(1, 2, 3);
-    assertFails("needs format 8", () -> GroupImport.of(node, state).createStaticGroup(0));
-    node.control().finalizeUpgrade().join();
-    GroupImport.of(node, state).createStaticGroup(0);
-    assertEquals("1000", countOn(node, 0));
-
-    try (ManagedCluster cluster = new ManagedCluster(directory.resolve("managed"), 3)) {
-      for (int place = 0; place < 3; place++) {
-        cluster.start(place);
-        cluster.stop(place);
-        Files.writeString(cluster.dataDirectory(place).resolve("made-for-format"), "7");
-      }
-      GroupImport old = GroupImport.of(cluster.startFirst(3).node(0), state);
-      assertFails("needs format 8", () -> old.createGroup("a", ManagedCluster.TYPE, 3));
-      assertEquals(List.of(), cluster.catalog(0).namesOf(ManagedCluster.TYPE));
-    }
-  }
-
-  @Test
   void aMachineThatStillHasItsFormerFilesIsRefused() {
     Counter former = new Counter();
     former.index = 1000;

@@ -21,7 +21,6 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -361,26 +360,6 @@ final class StaticVersionsTest {
     found(2, 1, 2);
     append(2, "a", 1);
     awaitValues("a@1", 1, 2, 3);
-  }
-
-  @Test
-  void theVersionWaitsForFormat4() throws IOException {
-    chooseFounders(1, 2, 3);
-    for (int id = 1; id <= 3; id++) {
-      deploy(id, 1);
-      stopAll();
-      Files.writeString(dataOf(id).resolve("made-for-format"), "3");
-    }
-    for (int id = 1; id <= 3; id++) {
-      deploy(id, 1);
-    }
-    nodes.values().forEach(node -> node.ready().join());
-    awaitRefusal(1, 1, "versions need format 4");
-    append(1, "a", 0);
-
-    node(1).control().finalizeUpgrade().join();
-    append(1, "b", 1);
-    awaitValues("a@0,b@1", 1, 2, 3);
   }
 
   @Test

@@ -28,12 +28,8 @@ class GroupSenderTest {
 
   private final List<String> sent = new ArrayList<>();
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
-  private boolean hasFormat7 = true;
-  private final Announcer announcer =
-      new Announcer(new Recorder(), new Timers(), () -> NOW, () -> hasFormat7);
-  private boolean hasFormat8 = true;
-  private final ReadExchange exchange =
-      new ReadExchange(new Recorder(), timers::add, () -> hasFormat8);
+  private final Announcer announcer = new Announcer(new Recorder(), new Timers(), () -> NOW);
+  private final ReadExchange exchange = new ReadExchange(new Recorder(), timers::add);
   private final GroupSender sender = senderOf(0);
 
   private GroupSender senderOf(int group) {
@@ -90,34 +86,23 @@ class GroupSenderTest {
   }
 
   @Test
-  void groupsShareOneTimerAndFromFormat7OnOneMessageForEachPeer() {
+  void groupsShareOneTimerAndOneMessageForEachPeer() {
     choose(senderOf(1), 0);
     choose(senderOf(2), 0);
     timers.remove().run();
     assertEquals(List.of("ANNOUNCEMENTS 2", "ANNOUNCEMENTS 3"), sent);
 
-    sent.clear();
-    hasFormat7 = false;
-    choose(senderOf(1), 0);
-    choose(senderOf(2), 0);
-    timers.remove().run();
-    assertEquals(List.of("CHOSEN 2", "CHOSEN 2", "CHOSEN 3", "CHOSEN 3"), sent);
     assertTrue(timers.isEmpty());
   }
 
   @Test
-  void fromFormat8OnTheConfirmationsOfReadsShareOneMessageForEachPeer() {
+  void theConfirmationsOfReadsShareOneMessageForEachPeer() {
     senderOf(1).send(toAll(new Message.Confirm(BALLOT, 1)));
     senderOf(2).send(toAll(new Message.Confirm(BALLOT, 5)));
     senderOf(3).send(List.of(new Ready.Send(2, new Message.Confirm(BALLOT, 0)))); // For a lease.
     timers.remove().run();
     assertEquals(List.of("CONFIRM 2", "CONFIRMATIONS 2", "CONFIRMATIONS 3"), sent);
 
-    sent.clear();
-    hasFormat8 = false;
-    senderOf(1).send(toAll(new Message.Confirm(BALLOT, 2)));
-    senderOf(2).send(toAll(new Message.Confirm(BALLOT, 6)));
-    assertEquals(List.of("CONFIRM 2", "CONFIRM 3", "CONFIRM 2", "CONFIRM 3"), sent);
     assertTrue(timers.isEmpty());
   }
 

@@ -18,17 +18,7 @@ record Leading(GroupView viewForUsers, long roundTripNanos) implements ProposalC
   }
 
   @Override
-  public boolean canCheckCommands() {
-    return true;
-  }
-
-  @Override
   public boolean doubtsStoredState() {
     return false;
-  }
-
-  @Override
-  public boolean canHaveTime() {
-    return true;
   }
 }

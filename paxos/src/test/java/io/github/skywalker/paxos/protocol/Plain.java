@@ -120,13 +120,18 @@ public final class Plain {
         boot);
   }
 
-  /** Returns the object of a node that marks no values. */
+  /** Returns the object of a node that knows of no shortage. */
   public static Shortages shortages() {
-    return new Shortages(node -> true, () -> false);
+    return new Shortages(node -> true);
   }
 
-  /** Returns the clocks of a node whose groups have no time. */
+  /** Returns the clocks of a node that has heard the same time from the nodes 1 to 9. */
   public static WallClocks wallClocks() {
-    return new WallClocks(() -> 0, () -> false, 0);
+    long millis = 1_000_000;
+    WallClocks clocks = new WallClocks(() -> millis, 0);
+    for (int node = 1; node <= 9; node++) {
+      clocks.heard(node, millis, 0, 0);
+    }
+    return clocks;
   }
 }

@@ -389,9 +389,8 @@ public final class VolumeKeeper {
   }
 
   private boolean refusesGrowth(Group group) {
-    return !fullDisks.isUsed()
-        || fullDisks.stopGrowthOf(
-            group.view().membership().members().stream().mapToInt(Member::nodeId).toArray());
+    return fullDisks.stopGrowthOf(
+        group.view().membership().members().stream().mapToInt(Member::nodeId).toArray());
   }
 
   private void carryOut(CheckpointTurns.Purpose purpose, List<Order> orders) {

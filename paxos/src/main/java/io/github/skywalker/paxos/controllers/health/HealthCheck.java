@@ -113,9 +113,8 @@ public final class HealthCheck {
           + " resolve-dispute GROUP NODE\"";
 
   private static final String NO_GROUPS =
-      "this witness has no groups yet. It opens them when a full node with groups is connected, and"
-          + " the cluster has finalized format 4. If the other nodes refuse it, its log has the"
-          + " reason";
+      "this witness has no groups yet. It opens them when a full node with groups is connected. If"
+          + " the other nodes refuse it, its log has the reason";
 
   /** The time that the peers get to answer a new node, or to report a failed command too. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);

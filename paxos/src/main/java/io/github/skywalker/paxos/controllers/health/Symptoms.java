@@ -65,7 +65,7 @@ public record Symptoms(
       // A founder does not know yet which features its cluster will have. Rule S4.
       note.accept(
           Fault.NO_FORMAT, storage.directory().awaitsFormat() && view.founding().contains(self()));
-      note.accept(Fault.NO_TIME, storage.allowsTime() && group.awaitsTime());
+      note.accept(Fault.NO_TIME, group.awaitsTime());
       note.accept(Fault.NO_VERSIONS, group.awaitsVersions());
       note.accept(Fault.HANGS, group.status().hangsForLong() && facts.has(ReplicaFacts::executes));
     }

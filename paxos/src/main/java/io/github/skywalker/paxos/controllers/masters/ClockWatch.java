@@ -69,8 +69,8 @@ public final class ClockWatch {
   /** Compares the clocks. Called after each heartbeat. */
   public void check() {
     long now = clock.nanos();
-    long ahead = clocks.isUsed() ? clocks.deviationMillis(now, verdict == Verdict.WRONG) : 0;
-    boolean isUnconfirmed = clocks.isUsed() && clocks.lacksMajority(now);
+    long ahead = clocks.deviationMillis(now, verdict == Verdict.WRONG);
+    boolean isUnconfirmed = clocks.lacksMajority(now);
     Verdict found =
         ahead != 0 ? Verdict.WRONG : isUnconfirmed ? Verdict.UNCONFIRMED : Verdict.RIGHT;
     inARow = found == lastFound ? Math.min(inARow + 1, CHECKS) : 1;

@@ -46,8 +46,7 @@ public record Distances(Map<Integer, Map<Integer, Integer>> reported) {
 
   /**
    * Returns the candidates that do not need much longer than another one to reach a majority.
-   * Returns all of them if a running member reports no round trips, because a node of version 0.3.0
-   * hands groups to distant members.
+   * Returns all of them while a running member has reported no round trips.
    *
    * @param candidates some members of a group
    * @param members all of its members

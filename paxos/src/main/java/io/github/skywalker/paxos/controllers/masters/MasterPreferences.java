@@ -8,8 +8,7 @@ import java.util.Set;
  * The facts from the catalog that concern the masters of a node's managed groups. Rules N6, N7.
  *
  * @param groups those of the managed groups that have a preferred zone or a move, by id
- * @param managed a view of the ids of the managed groups of the node. Empty before format 4,
- *     because nodes of version 0.3.0 balance them like static groups.
+ * @param managed a view of the ids of the managed groups of the node.
  * @param isCurrent whether the node's copy of the catalog keeps up with the others
  */
 public record MasterPreferences(

@@ -86,7 +86,6 @@ public final class SteadyClock implements WallClocks.OwnClock {
       jumpedAt = reading.nanos;
     }
     if (found == 0
-        || !all.isUsed()
         || (isNew && isSuspension(found))
         || reading.nanos - jumpedAt >= HOLD_NANOS
         || all.isFollowedByMajority(reading.millis, reading.nanos)) {

@@ -119,7 +119,7 @@ public final class TimeCheck {
 
   private Optional<Health.Problem> jump() {
     long millis = steady.jumpMillis();
-    if (millis == 0 || !clocks.isUsed()) {
+    if (millis == 0) {
       return Optional.empty();
     }
     return Optional.of(

@@ -13,7 +13,6 @@ import io.github.skywalker.util.Labels;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,20 +22,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any.
  */
-public record TimeReset(
-    int self, WallClocks clocks, Clock clock, IntSupplier enabledFormat, Labels labels) {
+public record TimeReset(int self, WallClocks clocks, Clock clock, Labels labels) {
   private static final Logger log = LoggerFactory.getLogger(TimeReset.class);
-
-  /** The first format in which a group can begin a new era. */
-  private static final int FORMAT = 3;
 
   /** Resets the time of a group if that is necessary. The future never fails. */
   public CompletableFuture<ProposeResult> reset(Group group) {
-    if (enabledFormat.getAsInt() < FORMAT) {
-      return result(
-          Status.UNAVAILABLE,
-          "the time can be reset only in format " + FORMAT + ": finalize the upgrade first");
-    }
     // The barrier makes this node see the present era.
     return group
         .reads()

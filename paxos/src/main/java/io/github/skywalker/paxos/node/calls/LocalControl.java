@@ -84,18 +84,9 @@ public final class LocalControl implements NodeControl {
             resources.nodeId(), loops.slowTasks(), resources.clock(), loops.callbacks());
     this.groups = groups.registry;
     this.imports =
-        new ImportSteps(
-            resources,
-            groups.registry,
-            managed == null ? null : managed.imports(),
-            peers.formatUpgrade::formats);
+        new ImportSteps(resources, groups.registry, managed == null ? null : managed.imports());
     this.timeReset =
-        new TimeReset(
-            resources.nodeId(),
-            peers.clocks,
-            resources.clock(),
-            resources.storage().directory()::finalizedFormat,
-            resources.labels());
+        new TimeReset(resources.nodeId(), peers.clocks, resources.clock(), resources.labels());
   }
 
   /** Returns the replica of a group on this node, which need not exist. */

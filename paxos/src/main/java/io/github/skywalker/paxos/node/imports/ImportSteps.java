@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.node.imports;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Suppliers;
-import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -58,13 +57,10 @@ public final class ImportSteps {
   /** The queue to a peer holds twice the pieces that a caller sends at a time. */
   private static final int PIECES_IN_QUEUE = 32;
 
-  private static final int FORMAT = 8;
-
   private final NodeResources resources;
   private final NodeOptions options;
   private final GroupRegistry groups;
   private final @Nullable CatalogImports catalog;
-  private final Supplier<Formats> formats;
   private final Supplier<RunLoop> loop;
   private final BackgroundSync sync;
   private final AtomicBoolean hasTimer = new AtomicBoolean();
@@ -80,15 +76,11 @@ public final class ImportSteps {
    * @param catalog null if the node is not managed
    */
   public ImportSteps(
-      NodeResources resources,
-      GroupRegistry groups,
-      @Nullable CatalogImports catalog,
-      Supplier<Formats> formats) {
+      NodeResources resources, GroupRegistry groups, @Nullable CatalogImports catalog) {
     this.resources = resources;
     this.options = resources.options();
     this.groups = groups;
     this.catalog = catalog;
-    this.formats = formats;
     this.loop = lazyLoop(resources, "import");
     Supplier<RunLoop> syncLoop = lazyLoop(resources, "import-sync");
     this.sync = new BackgroundSync(task -> syncLoop.get().execute(task));
@@ -116,7 +108,7 @@ public final class ImportSteps {
 
   /* The steps for the whole cluster. */
 
-  /** Returns the members of the groups. It has no groups while a new cluster lacks its format. */
+  /** Returns the members of the groups. */
   public CompletableFuture<ImportResult> plan(ImportStep step) {
     ImportResult.Builder plan =
         ImportResult.newBuilder()
@@ -129,16 +121,12 @@ public final class ImportSteps {
       return catalog().plan(step).thenApply(planned -> plan.addAllGroups(planned).build());
     }
     Membership founding = staticGroup(step.getGroup()).view().founding();
-    Formats present = formats.get();
     if (founding.members().isEmpty()) {
       throw new NodeException(Status.INVALID_NODE, "This node is no founder. Call one that is");
-    } else if (present.enabled() < FORMAT && !present.isFounding()) {
-      throw new NodeException(Status.CONFLICT, CatalogImports.NEEDS_FORMAT);
-    } else if (present.enabled() >= FORMAT) {
-      plan.addGroups(
-          ImportedGroup.newBuilder()
-              .addAllMembers(founding.members().stream().map(Member::nodeId).sorted().toList()));
     }
+    plan.addGroups(
+        ImportedGroup.newBuilder()
+            .addAllMembers(founding.members().stream().map(Member::nodeId).sorted().toList()));
     return completedFuture(plan.build());
   }
 

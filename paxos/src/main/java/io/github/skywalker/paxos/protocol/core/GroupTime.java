@@ -93,7 +93,7 @@ final class GroupTime {
    * of clocks is known. That lasts until the next heartbeats are answered.
    */
   boolean isAwaited(Voters voters, long now) {
-    return last == 0 && clocks.isUsed() && present(voters, now) == 0;
+    return last == 0 && present(voters, now) == 0;
   }
 
   /**
@@ -102,9 +102,6 @@ final class GroupTime {
    * monotonic clock: Rule T2.
    */
   private long present(Voters voters, long now) {
-    if (!clocks.isUsed()) {
-      return 0;
-    }
     long own = clocks.millis();
     boolean agrees = clocks.agree(self, voters.nodes(), own, now);
     if (agrees && own >= last) {

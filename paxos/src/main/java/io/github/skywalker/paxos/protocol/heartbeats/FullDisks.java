@@ -6,7 +6,6 @@ import io.github.skywalker.util.Labels;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
@@ -31,17 +30,14 @@ public final class FullDisks {
   private final Map<Integer, String> contents = new ConcurrentHashMap<>();
 
   private final IntPredicate isUp;
-  private final BooleanSupplier isUsed;
 
   /**
    * Creates an empty set.
    *
    * @param isUp returns whether a node is this one, or was heard recently
-   * @param isUsed returns whether all nodes can read marked values
    */
-  public FullDisks(IntPredicate isUp, BooleanSupplier isUsed) {
+  public FullDisks(IntPredicate isUp) {
     this.isUp = isUp;
-    this.isUsed = isUsed;
   }
 
   /** Notes the present state of the disk of a node. */
@@ -83,7 +79,7 @@ public final class FullDisks {
    * growth, unless a majority has ample space.
    */
   public boolean stopGrowthOf(int[] members) {
-    if (nodes.isEmpty() || !isUsed.getAsBoolean()) {
+    if (nodes.isEmpty()) {
       return false;
     }
     int ample = 0;
@@ -96,10 +92,5 @@ public final class FullDisks {
       }
     }
     return hasFull && ample <= members.length / 2;
-  }
-
-  /** Returns whether all nodes know the marks, and the requests for checkpoints. */
-  public boolean isUsed() {
-    return isUsed.getAsBoolean();
   }
 }

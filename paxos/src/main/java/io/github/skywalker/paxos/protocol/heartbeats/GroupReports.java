@@ -63,15 +63,14 @@ public final class GroupReports {
   /**
    * The numbers of a group may have changed, and nothing else.
    *
-   * @param isAllowed whether all peers understand an {@link Advance}
    * @return false if the group has to be reported as {@link #changed}
    */
-  public boolean advanced(int group, long chosenUpTo, long storedUpTo, boolean isAllowed) {
+  public boolean advanced(int group, long chosenUpTo, long storedUpTo) {
     Report report = byGroup.get(group);
-    if (report != null && report.chosenUpTo == chosenUpTo && report.storedUpTo == storedUpTo) {
-      return true;
-    } else if (report == null || !isAllowed) {
+    if (report == null) {
       return false;
+    } else if (report.chosenUpTo == chosenUpTo && report.storedUpTo == storedUpTo) {
+      return true;
     }
     report.chosenUpTo = chosenUpTo;
     report.storedUpTo = storedUpTo;

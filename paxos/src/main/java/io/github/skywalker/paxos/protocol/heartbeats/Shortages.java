@@ -4,7 +4,6 @@ import io.github.skywalker.machine.Marks;
 import io.github.skywalker.machine.feed.FullTargets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
@@ -15,17 +14,15 @@ import java.util.function.IntPredicate;
  */
 public final class Shortages {
   private final IntPredicate isUp;
-  private final BooleanSupplier isUsed;
   private final FullDisks disks;
 
   /** Has only the nodes with full targets. */
   private final Map<Integer, FullTargets> targets = new ConcurrentHashMap<>();
 
-  /** See {@link FullDisks#FullDisks} for the parameters. */
-  public Shortages(IntPredicate isUp, BooleanSupplier isUsed) {
+  /** See {@link FullDisks#FullDisks} for the parameter. */
+  public Shortages(IntPredicate isUp) {
     this.isUp = isUp;
-    this.isUsed = isUsed;
-    this.disks = new FullDisks(isUp, isUsed);
+    this.disks = new FullDisks(isUp);
   }
 
   public FullDisks disks() {
@@ -44,7 +41,7 @@ public final class Shortages {
   /** Returns the marks for a new batch of a group with these members. */
   public Marks marksFor(int[] members) {
     FullTargets full = FullTargets.NONE;
-    if (!targets.isEmpty() && isUsed.getAsBoolean()) {
+    if (!targets.isEmpty()) {
       for (int member : members) {
         full = isUp.test(member) ? full.and(fullTargets(member)) : full;
       }

@@ -6,7 +6,6 @@ import io.github.skywalker.util.NodeIds;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /**
  * The time of day on this node and, as far as heartbeats have told it, on the other nodes. {@code
@@ -60,7 +59,6 @@ public final class WallClocks {
   }
 
   private final OwnClock clock;
-  private final BooleanSupplier isUsed;
   private final int maxDriftPpm;
   private final Map<Integer, Reading> others = new ConcurrentHashMap<>();
 
@@ -71,18 +69,11 @@ public final class WallClocks {
    * Creates the clocks of a node, which knows no other clock yet.
    *
    * @param clock the time of day on this node
-   * @param isUsed returns whether all nodes can read values with a time
    * @param maxDriftPpm by how much the rates of two clocks may differ, in millionths
    */
-  public WallClocks(OwnClock clock, BooleanSupplier isUsed, int maxDriftPpm) {
+  public WallClocks(OwnClock clock, int maxDriftPpm) {
     this.maxDriftPpm = maxDriftPpm;
     this.clock = clock;
-    this.isUsed = isUsed;
-  }
-
-  /** Returns whether new values get a time. */
-  public boolean isUsed() {
-    return isUsed.getAsBoolean();
   }
 
   /** See {@link OwnClock#millis}. */

@@ -37,13 +37,13 @@ final class CommandWait {
   private boolean isConfirmed;
   private boolean failsOnMajority;
 
-  CommandWait(MachineFailure failure, boolean provesDamage, Situation now, Labels labels) {
-    this.labels = labels;
+  CommandWait(MachineFailure failure, boolean provesDamage, Situation now, Setup setup) {
+    this.labels = setup.labels();
     this.provesDamage = provesDamage;
     this.failure = failure;
     this.shortageAdvice = shortageAdvice(failure);
     this.since = now.nanos();
-    this.reason = failure.describe(labels) + advice(failure, now.hasFormat());
+    this.reason = failure.describe(labels) + advice(failure, setup.hasDisk());
   }
 
   private static String shortageAdvice(MachineFailure failure) {

@@ -236,8 +236,7 @@ public final class Life {
         out.add(new LifeEffect.Warn(Objects.requireNonNull(dispute.describe(setup.labels()))));
       }
       boolean isOnlySource =
-          dispute.decision().keepers().equals(List.of(setup.node()))
-              || !now.hasSourceFor(setup.node());
+          dispute.decision().keepers().equals(List.of(setup.node())) || !setup.canFetch(now);
       if ((!isEmpty() && !isOnlySource && beginsBeforeDecision()) || hasMissedProof()) {
         setDispute(dispute.overruled(setup.node()));
       }
@@ -281,10 +280,10 @@ public final class Life {
       }
       failure = thrown;
       failedAt = now.nanos();
-      wait = new CommandWait(thrown, provesDamage, now, setup.labels());
+      wait = new CommandWait(thrown, provesDamage, now, setup);
       setWaiters(dispute.waiters().without(each -> each.instance() == thrown.instance()));
-      // Below format 4, no skip could end the wait. Rule K1.
-      if (!now.hasFormat()) {
+      // Without a data directory, no skip could end the wait. Rule K1.
+      if (!setup.hasDisk()) {
         end(wait.reason());
         return;
       }
@@ -426,7 +425,7 @@ public final class Life {
       boolean canDelete = setup.canDiscard() || setup.origin() == Setup.Origin.TYPE;
       if (hasStarted
           && canDelete
-          && now.hasFormat()
+          && setup.hasDisk()
           && claim == null
           && wait == null
           && !dispute.isOpen()
@@ -440,7 +439,7 @@ public final class Life {
     public void spaceNeeded() {
       if (rebuild != null) {
         rebuild.refresh(skips, now);
-      } else if (hasStarted && now.hasFormat() && !polls.areRunning()) {
+      } else if (hasStarted && setup.hasDisk() && !polls.areRunning()) {
         polls.begin();
       }
     }
@@ -449,12 +448,12 @@ public final class Life {
 
     @Override
     public void compared(LifeEvent.Compared event) {
-      if (now.hasFormat()) {
+      if (setup.hasDisk()) {
         follow(dispute.compared(event.evidence(), setup.node(), skips));
       } else {
         warning =
-            "the states of the replicas differ, and the nodes cannot settle that in their present"
-                + " format. The log has the details";
+            "the states of the replicas differ, and a node without a data directory cannot settle"
+                + " that. The log has the details";
       }
     }
 
@@ -535,7 +534,7 @@ public final class Life {
     private boolean hasRunningState() {
       return wait == null
           && rebuild == null
-          && now.hasFormat()
+          && setup.hasDisk()
           && setup.hasCheckpoints()
           && now.chosenUpTo() > 0;
     }

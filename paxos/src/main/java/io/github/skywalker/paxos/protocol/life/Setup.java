@@ -39,11 +39,20 @@ public record Setup(
   @Nullable String whyNoFetch(Situation now) {
     if (!hasCheckpoints) {
       return "The machines have no checkpoints, so no member can repair it. Replace this node";
-    } else if (now.hasSourceFor(node)) {
+    } else if (canFetch(now)) {
       return null;
     }
-    return now.fullMembers().stream().allMatch(member -> member == node)
-        ? "No other member can repair it. Restore a backup"
-        : "Finalize the upgrade, so that another member repairs it, or replace this node";
+    return hasOtherMember(now)
+        ? "A node without a data directory cannot fetch a state. Replace this node"
+        : "No other member can repair it. Restore a backup";
+  }
+
+  /** Returns whether this node can fetch the state of another member. */
+  boolean canFetch(Situation now) {
+    return hasDisk && hasOtherMember(now);
+  }
+
+  private boolean hasOtherMember(Situation now) {
+    return now.fullMembers().stream().anyMatch(member -> member != node);
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
  * The facts about a replica at the time of an event.
  *
  * @param nanos the time by the monotonic clock
- * @param hasFormat whether all nodes answer surveys and requests for a state, as from format 4 on
  * @param fullMembers the members that are no witnesses, with this node if it is one of them
  * @param neededFullMembers the other full members that a majority needs beside the running
  *     witnesses; 0 if this node is no member
@@ -21,7 +20,6 @@ import java.util.List;
  */
 public record Situation(
     long nanos,
-    boolean hasFormat,
     List<Integer> fullMembers,
     int neededFullMembers,
     long chosenUpTo,
@@ -30,10 +28,4 @@ public record Situation(
     boolean leads,
     boolean isArriving,
     long storedUpTo,
-    int predecessor) {
-
-  /** Returns whether another member could send its state to a node. */
-  public boolean hasSourceFor(int node) {
-    return hasFormat && fullMembers.stream().anyMatch(member -> member != node);
-  }
-}
+    int predecessor) {}

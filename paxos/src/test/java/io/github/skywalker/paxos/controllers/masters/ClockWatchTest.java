@@ -15,7 +15,7 @@ final class ClockWatchTest {
 
   @Test
   void checksWithoutAMajorityDoNotCountTowardsAWrongClock() {
-    WallClocks clocks = new WallClocks(() -> OWN_MILLIS, () -> true, 0);
+    WallClocks clocks = new WallClocks(() -> OWN_MILLIS, 0);
     List<Boolean> fitness = new ArrayList<>();
     Member self = new Member(1, "127.0.0.1", 7001);
     ClockWatch watch = new ClockWatch(self, clocks, () -> 0, fitness::add, NodeObserver.NONE);

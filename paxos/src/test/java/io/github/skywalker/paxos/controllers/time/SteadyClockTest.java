@@ -37,7 +37,7 @@ final class SteadyClockTest {
               return suspended * MILLI;
             }
           });
-  private final WallClocks clocks = new WallClocks(steady, () -> true, 0);
+  private final WallClocks clocks = new WallClocks(steady, 0);
 
   /**
    * Returns how far the steady clock is ahead of the monotonic one, some time after a heartbeat.

@@ -29,9 +29,7 @@ final class GroupTimeCoreTest {
   private final BuiltInState state = new BuiltInState(MEMBERS);
   private long now = 5 * MILLI;
   private long ahead;
-  private boolean isUsed = true;
-  private final WallClocks clocks =
-      new WallClocks(() -> START + now / MILLI + ahead, () -> isUsed, 200_000);
+  private final WallClocks clocks = new WallClocks(() -> START + now / MILLI + ahead, 200_000);
   private final GroupTime time = new GroupTime(1, clocks, state);
   private long instance;
 
@@ -45,14 +43,6 @@ final class GroupTimeCoreTest {
 
   private void pass(long millis) {
     now += millis * MILLI;
-  }
-
-  @Test
-  void aValueHasNoTimeBeforeAllNodesCanReadIt() {
-    isUsed = false;
-    hear(2, 0);
-    assertFalse(time.isAwaited(voters, now));
-    assertEquals(0, give());
   }
 
   @Test

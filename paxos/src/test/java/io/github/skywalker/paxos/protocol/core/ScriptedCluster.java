@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -67,6 +68,9 @@ final class ScriptedCluster {
   private static final long MS = 1_000_000;
   private static final long LEASE = 1_000 * MS;
   private static final long RETRY = 100 * MS;
+
+  /** By their text in a script, which does not show the time of a value. */
+  private final Map<String, Value> votedValues = new HashMap<>();
 
   private final TreeMap<Integer, TestNode> testNodes = new TreeMap<>();
   private final TreeMap<String, ArrayDeque<Message>> links = new TreeMap<>();
@@ -297,6 +301,9 @@ final class ScriptedCluster {
           if (!brief) {
             tell(testNode.id + " writes  " + TranscriptFormat.of(write));
           }
+          if (write instanceof Write.Accepted vote) {
+            votedValues.put(TranscriptFormat.of(vote.value()), vote.value());
+          }
         }
 
         @Override
@@ -417,7 +424,7 @@ final class ScriptedCluster {
    * Makes a message of a faulty or hostile peer, or a very old one. The words are its kind and then
    * its parts, as a transcript prints them.
    */
-  private static Message forge(List<String> words) {
+  private Message forge(List<String> words) {
     String kind = words.get(0);
     return switch (kind) {
       case "Canvass" -> new Message.Canvass(ballot(words.get(1)), number(words.get(2)));
@@ -444,7 +451,7 @@ final class ScriptedCluster {
       case "Learned" ->
           new Message.Learned(
               number(words.get(1)),
-              words.subList(2, words.size() - 1).stream().map(ScriptedCluster::value).toList(),
+              words.subList(2, words.size() - 1).stream().map(this::value).toList(),
               number(words.get(words.size() - 1)),
               null);
       case "Forward" -> new Message.Forward(value(words.get(1)).entries());
@@ -471,8 +478,10 @@ final class ScriptedCluster {
   }
 
   /** {@code no-op}, or one entry as {@code node.boot#sequence(payload)}. */
-  private static Value value(String word) {
-    if (word.equals("no-op")) {
+  private Value value(String word) {
+    if (votedValues.containsKey(word)) {
+      return votedValues.get(word);
+    } else if (word.equals("no-op")) {
       return Value.NOOP;
     }
     String[] parts = word.split("[.#()]", 0);

@@ -15,28 +15,25 @@ final class FullDisksTest {
    */
   @ParameterizedTest
   @CsvSource({
-    "s, 4, false",
-    "t, 4, false",
-    "f, 4, true",
-    "f, 3, false",
-    "sf, 4, true",
-    "ssf, 4, false",
-    "ttt, 4, false",
-    "stf, 4, true",
-    "ttf, 4, true",
-    "ttx, 4, false",
-    "tff, 4, true",
-    "sff, 4, true",
-    "sfd, 4, true",
-    "sdx, 4, false",
-    "sssff, 4, false",
-    "ssttf, 4, true",
-    "ssffx, 4, true"
+    "s, false",
+    "t, false",
+    "f, true",
+    "sf, true",
+    "ssf, false",
+    "ttt, false",
+    "stf, true",
+    "ttf, true",
+    "ttx, false",
+    "tff, true",
+    "sff, true",
+    "sfd, true",
+    "sdx, false",
+    "sssff, false",
+    "ssttf, true",
+    "ssffx, true"
   })
-  void aFullMemberStopsGrowthUnlessAMajorityCanContinueWithoutIt(
-      String members, int format, boolean isMarked) {
-    FullDisks disks =
-        new FullDisks(node -> "stf".indexOf(members.charAt(node)) >= 0, () -> format >= 4);
+  void aFullMemberStopsGrowthUnlessAMajorityCanContinueWithoutIt(String members, boolean isMarked) {
+    FullDisks disks = new FullDisks(node -> "stf".indexOf(members.charAt(node)) >= 0);
     int[] ids = IntStream.range(0, members.length()).toArray();
     disks.set(99, Space.FULL, "");
     for (int id : ids) {

@@ -34,8 +34,8 @@ class GroupReportsTest {
   void aPeerThatHasTheStateGetsOnlyTheNewestNumbers() {
     reports.changed(state(7, 1));
     long acknowledged = collect(0);
-    assertTrue(reports.advanced(7, 2, 0, true));
-    assertTrue(reports.advanced(7, 3, 0, true));
+    assertTrue(reports.advanced(7, 2, 0));
+    assertTrue(reports.advanced(7, 3, 0));
 
     assertEquals(reports.lastNumber(), collect(acknowledged));
     assertEquals(List.of(), states);
@@ -47,11 +47,10 @@ class GroupReportsTest {
   }
 
   @Test
-  void anUnknownGroupOrAnOlderFormatNeedsTheState() {
-    assertFalse(reports.advanced(7, 2, 0, true));
+  void anUnknownGroupNeedsTheState() {
+    assertFalse(reports.advanced(7, 2, 0));
     reports.changed(state(7, 1));
-    assertTrue(reports.advanced(7, 1, 0, false), "nothing has changed");
-    assertFalse(reports.advanced(7, 2, 0, false));
+    assertTrue(reports.advanced(7, 1, 0), "nothing has changed");
   }
 
   @Test
@@ -68,7 +67,7 @@ class GroupReportsTest {
           reports.changed(state(group, round));
         } else if (random.nextInt(20) > 0) {
           own.put(group, round);
-          assertTrue(reports.advanced(group, round, 0, true));
+          assertTrue(reports.advanced(group, round, 0));
         }
       }
       long upTo = collect(acknowledged);

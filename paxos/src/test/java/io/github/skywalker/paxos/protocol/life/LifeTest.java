@@ -45,7 +45,7 @@ final class LifeTest {
 
   private Life life;
   private List<Integer> members = List.of(1, 2, 3);
-  private boolean hasFormat = true;
+  private boolean hasDisk = true;
   private boolean leads;
   private long nanos;
   private long stored;
@@ -55,7 +55,7 @@ final class LifeTest {
   private void open(Origin origin) {
     life =
         new Life(
-            new Setup(7, 1, 1, origin, false, true, true, true, 100, Labels.NONE),
+            new Setup(7, 1, 1, origin, false, hasDisk, true, true, 100, Labels.NONE),
             Skips.NONE,
             DisputeState.NONE);
   }
@@ -68,9 +68,7 @@ final class LifeTest {
   /** Steps the life, and compares its state and the names of its effects. */
   private List<LifeEffect> expect(LifeEvent event, State state, String names) {
     List<LifeEffect> effects =
-        life.step(
-            event,
-            new Situation(nanos, hasFormat, members, 2, CHOSEN, 9, 5, leads, false, stored, 0));
+        life.step(event, new Situation(nanos, members, 2, CHOSEN, 9, 5, leads, false, stored, 0));
     for (LifeEffect effect : effects) {
       if (effect instanceof LifeEffect.AskReplicas ask) {
         surveyTicket = ask.ticket();
@@ -258,12 +256,12 @@ final class LifeTest {
   }
 
   @Test
-  void aFailureEndsTheCatalogAndAnyReplicaBeforeFormat4() {
+  void aFailureEndsTheCatalogAndAnyReplicaWithoutADataDirectory() {
     start(Origin.LIBRARY);
     expect(THROWS, State.WAITING, "KeepLog AskReplicas");
     expect(answers(HEALTHY, HEALTHY), State.ENDED, "End");
 
-    hasFormat = false;
+    hasDisk = false;
     start(Origin.TYPE);
     expect(THROWS, State.ENDED, "End");
   }
@@ -449,7 +447,7 @@ final class LifeTest {
       assertTrue(life.view().mayDelete());
       life.step(
           answers(HEALTHY, doubtful),
-          new Situation(0, true, members, 2, CHOSEN, 9, 5, false, false, 0, 0));
+          new Situation(0, members, 2, CHOSEN, 9, 5, false, false, 0, 0));
       assertEquals(State.SERVING, life.view().state());
       assertFalse(life.view().mayDelete());
     }
