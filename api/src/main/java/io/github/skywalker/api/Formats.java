@@ -14,18 +14,11 @@ package io.github.skywalker.api;
  *     directory. It is false again after an upgrade to a version with a newer format, so use {@code
  *     enabled} to check for a feature.
  * @param enabled the newest format to which all nodes of the cluster have switched. The features of
- *     this format and of all older ones are available. The number never falls. It is less than
- *     {@code used} only during a finalization, or after one that has failed.
- * @param isFounding whether this node is a founder of a new cluster that has not chosen its format
- *     yet. The cluster does so by itself when a majority of the founders runs. The node is not
- *     ready until then.
+ *     this format and of all older ones are available. It is at least the format of the last
+ *     release, and never falls. It is less than {@code used} only during a finalization, or after
+ *     one that has failed.
  */
-public record Formats(int used, int newest, boolean isFinalized, int enabled, boolean isFounding) {
-
-  /** Creates the formats of a cluster that is not being founded. */
-  public Formats(int used, int newest, boolean isFinalized, int enabled) {
-    this(used, newest, isFinalized, enabled, false);
-  }
+public record Formats(int used, int newest, boolean isFinalized, int enabled) {
 
   /**
    * Creates formats in which {@code used} is enabled if it is finalized, and otherwise format 1.

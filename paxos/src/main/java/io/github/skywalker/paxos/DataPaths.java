@@ -64,14 +64,14 @@ public final class DataPaths {
 
   /**
    * Gives an empty data directory to a node with static groups. Afterwards, the program may add
-   * files of its own. Does not change the owner of a directory that this node has already.
+   * files of its own. Changes nothing in a directory that this node has already.
    *
    * @throws IOException if the directory is in use, belongs to another node or cluster, or has
    *     other files
    */
   public static void format(Path directory, String clusterName, int nodeId) throws IOException {
     World world = new SystemWorld();
-    NodeDirectory.open(world.disk(), directory, clusterName, nodeId, world.freshDataId()).close();
+    NodeDirectory.claim(world.disk(), directory, clusterName, nodeId, world.freshDataId());
   }
 
   /** Returns whether the node of a data directory has joined a managed cluster. */

@@ -35,9 +35,6 @@ import java.util.function.Supplier;
  */
 public final class Visits implements AutoCloseable {
 
-  /** The end of the refusal with which versions up to 0.2.0 answer a visit. */
-  private static final String OLD_REFUSAL = "the id of its data directory is missing or too long";
-
   private final Network network;
 
   private final Runnable close;
@@ -100,11 +97,6 @@ public final class Visits implements AutoCloseable {
     return network
         .visit(address, NodeCard.getDefaultInstance())
         .thenApply(card -> card.getNote().toByteArray());
-  }
-
-  /** Whether a visit has failed because a node of this cluster with version 0.2.0 has answered. */
-  public static boolean isOldVersion(Throwable failure) {
-    return String.valueOf(failure.getMessage()).endsWith(OLD_REFUSAL);
   }
 
   /** Frees the port of {@link #beforeStart}. Does nothing for a running node. */

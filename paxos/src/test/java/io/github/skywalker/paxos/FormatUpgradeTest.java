@@ -6,24 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.api.ProposeOptions;
-import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.UpgradeStep;
+import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,46 +29,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades of a cluster from one format to the next. */
 @VirtualTime
 final class FormatUpgradeTest {
 
   private static final int NEWEST = NodeDirectory.NEWEST_FORMAT;
-  private static final Formats OLD = unfinalized(1);
-  private static final Formats SECOND = unfinalized(2);
+  private static final int LAST = Releases.LAST_FORMAT;
+  private static final Formats OLD = new Formats(LAST, NEWEST, false, LAST);
   private static final Formats NEW = new Formats(NEWEST, NEWEST, true, NEWEST);
 
   @TempDir Path directory;
 
-  private static Formats unfinalized(int format) {
-    return new Formats(format, NEWEST, false, format);
-  }
-
-  /** Starts a cluster on data directories in the format of an earlier version. */
+  /** Starts a cluster on data directories in the format of the last release. */
   private TestCluster oldCluster(int all) throws IOException {
     TestCluster cluster = new TestCluster(directory, 3, all);
     for (int id = 1; id <= 3; id++) {
-      cluster.start(id); // Alone: its members have not all answered yet, and so nothing changes.
-      cluster.stop(id);
-      Files.delete(cluster.dataDirectory(id).resolve("made-for-format"));
+      createOldDirectory(cluster, id);
     }
     return cluster.startFounders();
   }
 
-  /** Starts a cluster on data directories that a version with this newest format has created. */
-  private TestCluster clusterInFormat(int format, int all) throws IOException {
-    TestCluster cluster = new TestCluster(directory, 3, all);
-    for (int id = 1; id <= 3; id++) {
-      cluster.start(id);
-      cluster.stop(id);
-      Files.writeString(cluster.dataDirectory(id).resolve("made-for-format"), "" + format);
+  private static void createOldDirectory(TestCluster cluster, int id) throws IOException {
+    String name = "skywalker";
+    byte[] dataId = {(byte) id};
+    try (NodeDirectory created =
+        NodeDirectory.open(new FileDisk(), cluster.dataDirectory(id), name, id, dataId)) {
+      created.finalizeFormat(LAST);
     }
-    cluster.startFounders();
-    await(() -> allUse(cluster, unfinalized(format), 1, 2, 3));
-    return cluster;
   }
 
   private static boolean allUse(TestCluster cluster, Formats formats, Integer... ids) {
@@ -85,7 +70,7 @@ final class FormatUpgradeTest {
   @Test
   void aNewClusterIsReadyWithTheNewestFormatWhenAMajorityRuns() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      assertTrue(cluster.start(2).formats().isFounding());
+      assertEquals(NEW, cluster.start(2).formats());
       cluster.start(3).ready().get(30, TimeUnit.SECONDS);
       assertEquals(NEW, cluster.node(3).formats());
       cluster.start(1).ready().get(30, TimeUnit.SECONDS);
@@ -93,40 +78,47 @@ final class FormatUpgradeTest {
     }
   }
 
-  /** Each of the two closes its connections to the other, so that it learns the format later. */
   @Test
-  void foundersThatHaveLeftEachOtherOutConnectAgain() throws Exception {
+  void aLateFounderWithTheNewVersionDoesNotFinalizeTheUpgradeOfTheOthers() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      cluster.freshWorld(1).loses = Envelope::hasUpgrade;
-      List<HookedWorld> silent = List.of(cluster.freshWorld(2), cluster.freshWorld(3));
-      silent.forEach(world -> world.loses = Envelope::hasUpgradeAnswer);
-      VirtualBed.current().ports().separate(Duration.ofMillis(200));
-      for (int id = 1; id <= 3; id++) {
+      for (int id = 1; id <= 2; id++) {
+        createOldDirectory(cluster, id);
         cluster.start(id);
       }
-      VirtualBed.pass(Duration.ofSeconds(8));
-      silent.forEach(world -> world.loses = message -> false);
-      await(() -> allUse(cluster, NEW, 1, 2, 3));
+      assertEquals(Status.OK, cluster.propose(1, "before").status());
 
-      cluster.stop(1);
+      Node late = cluster.start(3);
+      VirtualBed.pass(Duration.ofSeconds(10));
 
-      assertEquals(Status.OK, cluster.propose(2, "without the first").status());
+      assertTrue(allUse(cluster, OLD, 1, 2));
+      assertFalse(late.health().isReady());
+      assertEquals(Status.OK, cluster.propose(1, "after").status());
     }
   }
 
   @Test
-  void aNewClusterRemembersAFounderOfAnEarlierVersionWhileItIsDown() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      cluster.start(3);
-      cluster.stop(3);
-      Files.delete(cluster.dataDirectory(3).resolve("made-for-format"));
-      cluster.start(3);
-      cluster.start(1).ready().get(30, TimeUnit.SECONDS);
-      cluster.stop(3);
-      cluster.stop(1);
-      cluster.start(1);
-      cluster.start(2).ready().get(30, TimeUnit.SECONDS);
-      assertTrue(allUse(cluster, OLD, 1, 2));
+  void aNodeWithoutGroupsChoosesTheNewestFormatWithItsFirstGroupAndTellsItsFollower()
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 2)) {
+      NodeOptions options =
+          NodeOptions.builder()
+              .self(cluster.member(1))
+              .dataDirectory(cluster.dataDirectory(1))
+              .segmentBytes(4 << 20)
+              .diskReserveBytes(0)
+              .build();
+      try (Node founder = TestBed.current().start(options)) {
+        Node follower = cluster.start(2);
+        VirtualBed.pass(Duration.ofSeconds(1));
+        assertEquals(OLD, follower.formats());
+
+        GroupOptions.Builder first =
+            GroupOptions.builder(7).foundingMembers(List.of(cluster.member(1)));
+        founder.control().createGroup(first.machine(execution -> null).build()).join();
+
+        assertEquals(NEW, founder.formats());
+        await(() -> follower.formats().equals(NEW));
+      }
     }
   }
 
@@ -147,89 +139,6 @@ final class FormatUpgradeTest {
       cluster.start(1);
       assertEquals(NEW, cluster.node(1).formats());
       assertEquals(Status.OK, cluster.propose(1, "after").status());
-    }
-  }
-
-  /** Needs the time of the group, which values of the old format do not have. */
-  private static final class Timed implements StateMachine {
-    @Override
-    public int machineId() {
-      return 1002;
-    }
-
-    @Override
-    public boolean usesTime() {
-      return true;
-    }
-
-    @Override
-    public Object execute(Execution execution) {
-      return execution.time();
-    }
-  }
-
-  /** Each node is upgraded when the one before is ready, so none may wait for the last one. */
-  @Test
-  void aMachineThatUsesTheTimeWaitsForTheUpgradeButItsNodeDoesNot() throws Exception {
-    try (TestCluster cluster = oldCluster(3)) {
-      cluster.groupOptions = group -> group.machine(new Timed());
-      for (int id = 1; id <= 3; id++) {
-        cluster.stop(id);
-        cluster.start(id);
-        cluster.node(id).ready().get(30, TimeUnit.SECONDS);
-      }
-      ProposeOptions toTimed = ProposeOptions.DEFAULT.withMachine(1002);
-      ProposeResult refused = cluster.node(1).propose(0, new byte[1], toTimed).join();
-      assertEquals(Status.UNAVAILABLE, refused.status());
-      assertEquals(NEW, finalizeAt(cluster, 3));
-      await(() -> cluster.node(1).propose(0, new byte[1], toTimed).join().status() == Status.OK);
-    }
-  }
-
-  @Test
-  void aClusterInFormat2KeepsItsFeaturesUntilItIsFinalized() throws Exception {
-    try (TestCluster cluster = clusterInFormat(2, 3)) {
-      assertEquals(Status.OK, cluster.propose(1, "gives the group a time").status());
-      cluster.groupOptions = group -> group.machine(new Timed());
-      for (int id = 1; id <= 3; id++) {
-        cluster.stop(id);
-        cluster.start(id);
-        cluster.node(id).ready().get(30, TimeUnit.SECONDS);
-      }
-      ProposeOptions timed =
-          ProposeOptions.DEFAULT.withMachine(1002).withRequestId(TestBed.current().requestId());
-      await(() -> cluster.node(1).propose(0, new byte[1], timed).join().status() == Status.OK);
-      assertTrue(allUse(cluster, SECOND, 1, 2, 3));
-      assertEquals(Status.UNAVAILABLE, cluster.node(1).control().resetTime(0).join().status());
-
-      assertEquals(NEW, finalizeAt(cluster, 2));
-
-      await(() -> allUse(cluster, NEW, 1, 2, 3));
-    }
-  }
-
-  @Test
-  void aClusterInFormat3CanResetItsTimeBeforeItIsFinalized() throws Exception {
-    try (TestCluster cluster = clusterInFormat(3, 3)) {
-      assertEquals(Status.OK, cluster.propose(1, "gives the group a time").status());
-
-      assertEquals(Status.OK, cluster.node(1).control().resetTime(0).join().status());
-
-      assertTrue(allUse(cluster, unfinalized(3), 1, 2, 3));
-      assertEquals(NEW, finalizeAt(cluster, 2));
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aNewNodeUsesTheEarlierFormatOfItsCluster(int format) throws Exception {
-    try (TestCluster cluster = clusterInFormat(format, 4)) {
-      assertEquals(Status.OK, cluster.propose(1, "before").status());
-
-      cluster.start(4);
-      cluster.catchUp(4);
-
-      assertTrue(allUse(cluster, unfinalized(format), 1, 2, 3, 4));
     }
   }
 
@@ -275,26 +184,26 @@ final class FormatUpgradeTest {
               .build();
 
       try (Node added = TestBed.current().start(options)) {
-        await(() -> !added.formats().isFounding());
+        VirtualBed.pass(Duration.ofSeconds(10));
 
-        assertEquals(OLD, added.formats());
+        assertEquals(NEW, added.formats());
         assertTrue(allUse(cluster, OLD, 1, 2, 3, 4));
       }
     }
   }
 
   @Test
-  void aFailedFinalizationLeavesTheFeaturesOfFormat2Enabled() throws Exception {
-    try (TestCluster cluster = clusterInFormat(2, 3)) {
+  void aFailedFinalizationLeavesTheOldFormatEnabled() throws Exception {
+    try (TestCluster cluster = oldCluster(3)) {
       cluster.world(2).alters = FormatUpgradeTest::withRefusalToPrepare;
 
       assertThrows(ExecutionException.class, () -> finalizeAt(cluster, 1));
 
-      assertEquals(new Formats(NEWEST, NEWEST, false, 2), cluster.node(2).formats());
+      assertEquals(new Formats(NEWEST, NEWEST, false, LAST), cluster.node(2).formats());
       cluster.stop(2);
       cluster.start(2);
       cluster.catchUp(2);
-      assertEquals(SECOND, cluster.node(1).formats());
+      assertEquals(OLD, cluster.node(1).formats());
       cluster.world(2).alters = message -> message;
       assertEquals(NEW, finalizeAt(cluster, 1));
     }

@@ -39,7 +39,6 @@ import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachineDigest;
-import io.github.skywalker.proto.PeerStart;
 import io.github.skywalker.proto.Piece;
 import io.github.skywalker.proto.PieceWanted;
 import io.github.skywalker.proto.StateDigests;
@@ -205,18 +204,13 @@ final class MutatedPeersTest {
                             .setDigest(ByteString.copyFrom(file)))
                     .setApplication("a.jar")));
     for (UpgradeStep step : List.of(UpgradeStep.ASK, UpgradeStep.PREPARE, UpgradeStep.FINISH)) {
-      PeerStart.Builder start = PeerStart.newBuilder().setNode(2).setStart(9);
+
       envelopes.add(
-          Envelope.newBuilder()
-              .setUpgrade(Upgrade.newBuilder().setCall(3).setStep(step).addStarts(start)));
+          Envelope.newBuilder().setUpgrade(Upgrade.newBuilder().setCall(3).setStep(step)));
       envelopes.add(
           Envelope.newBuilder()
               .setUpgradeAnswer(
-                  UpgradeAnswer.newBuilder()
-                      .setCall(3)
-                      .setStep(step)
-                      .addNodes(member(2))
-                      .setStart(9)));
+                  UpgradeAnswer.newBuilder().setCall(3).setStep(step).addNodes(member(2))));
     }
     envelopes.add(
         HeartbeatCodec.write(

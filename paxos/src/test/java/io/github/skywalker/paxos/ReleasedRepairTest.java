@@ -75,7 +75,7 @@ final class ReleasedRepairTest {
     assertFalse(Files.exists(mark(group)));
     cluster.stop(1);
     assertServes(FAULTY, DAMAGED);
-    assertEquals(Releases.formatOf(release), cluster.node(FAULTY).formats().used());
+    assertEquals(Releases.LAST_FORMAT, cluster.node(FAULTY).formats().used());
   }
 
   @ParameterizedTest

@@ -55,9 +55,13 @@ public final class JoinedCluster {
    * @param format the format to finalize, unless the directory has a newer one
    */
   void join(NodeCard of, int format) throws IOException {
-    directory.finalizeFormat(Math.max(format, directory.finalizedFormat()));
-    directory.noteCluster(of.toBuilder().clearReplacement().build().toByteArray());
-    card = of;
+    directory.finalizeFormat(format);
+    write(of);
+  }
+
+  private void write(NodeCard next) throws IOException {
+    directory.noteCluster(next.toBuilder().clearReplacement().build().toByteArray());
+    card = next;
   }
 
   /** Whether the node has joined an existing cluster, and has never taken over its replicas. */
@@ -84,7 +88,7 @@ public final class JoinedCluster {
 
   private void store(NodeCard next) {
     try {
-      join(next, Joining.LEAST_FORMAT);
+      write(next);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

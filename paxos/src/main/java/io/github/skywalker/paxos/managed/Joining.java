@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.Members;
 import io.github.skywalker.paxos.managed.placement.WitnessBounds;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.OlderCluster;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
@@ -55,15 +56,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: management loop, unless a method says otherwise.
  */
 final class Joining {
-  /** The oldest format whose nodes know sessions. */
-  static final int LEAST_FORMAT = 3;
-
-  /** The oldest format whose nodes know witnesses. */
-  private static final int WITNESS_FORMAT = 4;
-
-  /** The oldest format whose catalog knows ephemeral nodes. */
-  private static final int EPHEMERAL_FORMAT = 6;
-
   private static final int CALLS_IN_FOUNDING_DELAY = 6;
   private static final long MAX_PERIOD_NANOS = 1_000_000_000;
 
@@ -128,9 +120,6 @@ final class Joining {
 
   /** A join address that has not answered in the last round, as an obstacle; null if all have. */
   private volatile @Nullable String unanswered = "it has not asked its join addresses yet";
-
-  /** Whether the last round has met a node whose format is too old for this one. */
-  private volatile boolean hasMetOlder;
 
   private volatile String waitsFor = "it has not asked the join addresses yet";
 
@@ -285,39 +274,32 @@ final class Joining {
    */
   private @Nullable String objection() {
     Call call = lastCall;
-    if (awaitsUpgrade()) {
-      return "its upgrade to format " + LEAST_FORMAT + " is not finalized";
-    } else if (knowsCluster) {
+    if (knowsCluster) {
       return "it knows of an existing cluster";
     } else if (call != null && clock.nanos() - call.nanos() < delayNanos) {
       return "the node of an existing cluster at "
           + call.from()
           + " calls it. If that is its cluster, its join addresses must lead there";
-    } else if (hasMetOlder) {
-      return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
     } else if (!addresses.areSteady()) {
       return "it waits for an existing cluster before it founds a new one";
     }
     return unanswered;
   }
 
-  /** Whether this node is a witness, and another node would take it for a full one. Rule W9. */
-  private boolean isTooOld(NodeCard other) {
-    return self.getWitness() && other.getFormat() < WITNESS_FORMAT;
-  }
-
-  /** A node with static groups must not choose a format without the other nodes of these groups. */
-  private boolean awaitsUpgrade() {
-    return allowedFormat() < LEAST_FORMAT;
+  /** Whether a card is that of a node that runs in an older format than this version can. */
+  private static boolean isTooOld(NodeCard other) {
+    return other.getFormat() < NodeDirectory.OLDEST_FORMAT;
   }
 
   /** Returns the newest format that this node may use without an upgrade. */
   private int allowedFormat() {
     NodeDirectory directory = resources.storage().directory();
     boolean isEmpty =
-        directory.awaitsFormat() && !directory.hasPeers() && resources.options().groups().isEmpty();
-
-    return isEmpty ? directory.creatorsFormat() : directory.finalizedFormat();
+        cluster.card() == null
+            && !directory.isFormatConfirmed()
+            && !directory.hasPeers()
+            && resources.options().groups().isEmpty();
+    return isEmpty ? NodeDirectory.NEWEST_FORMAT : directory.finalizedFormat();
   }
 
   /** Takes the card of a node that has called this one, before the answer. Thread: any. */
@@ -459,7 +441,6 @@ final class Joining {
 
     private final List<String> obstacles = new ArrayList<>();
     private final List<Address> silent = new ArrayList<>();
-    private final List<Address> older = new ArrayList<>();
 
     CompletableFuture<Address> ask(Address address) {
       return network
@@ -482,20 +463,12 @@ final class Joining {
       if (isValid(card) && !card.getClusterId().isEmpty()) {
         foundCluster(address, card);
       }
-      if (isTooOld(card)) {
-        older.add(address);
-        obstacles.add(
-            address
-                + " lacks format "
-                + WITNESS_FORMAT
-                + ", which a witness needs. Upgrade all nodes, and finalize the upgrade");
+      if (isValid(card) && isTooOld(card)) {
+        obstacles.add(address + ": " + OlderCluster.describe(card.getFormat()));
       } else if (!isValid(card) || objects(card)) {
         obstacles.add(address + ": " + CharMatcher.javaIsoControl().removeFrom(card.getObstacle()));
       } else if (!card.getClusterId().isEmpty()) {
-        obstacles.add(
-            address
-                + " belongs to a cluster"
-                + (awaitsUpgrade() ? ", but the upgrade of this node is not finalized" : ""));
+        obstacles.add(address + " belongs to a cluster");
       } else if (card.getJoinDigest() != own.getJoinDigest()) {
         obstacles.add(address + " has found other join addresses");
       } else {
@@ -532,7 +505,7 @@ final class Joining {
       if (doubt != null) {
         obstacles.add(0, doubt);
       }
-      hasMetOlder = !older.isEmpty();
+
       if (obstacles.isEmpty()
           && empty.values().stream().allMatch(card -> card.getNode().getWitness())) {
         obstacles.add("all of them are witnesses. Add the address of a full node");
@@ -580,9 +553,6 @@ final class Joining {
         NodeCard.newBuilder().setNode(self).setClusterId(id).setFormat(allowedFormat());
     founders.forEach(founder -> card.setFormat(Math.min(card.getFormat(), founder.getFormat())));
     List<PlacedNode> members = new ArrayList<>(founders.stream().map(NodeCard::getNode).toList());
-    if (card.getFormat() < EPHEMERAL_FORMAT) {
-      members.replaceAll(member -> member.toBuilder().clearEphemeral().build());
-    }
     if (self.getEphemeral()) {
       members.sort(Comparator.comparing(PlacedNode::getWitness));
       members.subList(Math.min(members.size(), MAX_EPHEMERAL_FOUNDERS), members.size()).clear();
@@ -597,7 +567,7 @@ final class Joining {
 
   private void join(NodeCard card) {
     knowsCluster = true;
-    if (isStoring || isStopped || awaitsUpgrade() || isTooOld(card)) {
+    if (isStoring || isStopped || isTooOld(card)) {
       return;
     }
     isStoring = true;
@@ -609,7 +579,7 @@ final class Joining {
               try {
                 cluster.join(
                     card.toBuilder().clearObstacle().setIsNew(!isFounder(card)).build(),
-                    Math.max(LEAST_FORMAT, Math.min(card.getFormat(), allowedFormat())));
+                    Math.min(card.getFormat(), allowedFormat()));
                 log.info(
                     "Node {} has joined the cluster {}.",
                     resources.options().self(),

@@ -311,6 +311,10 @@ public final class GroupRegistry {
               + resources.labels().ofGroup(group.id())
               + " was removed from this node. Give the new group another id");
     }
+    if (resources.storage().chooseFormat(group, resources.nodeId())) {
+      // They learn the format when they connect again.
+      peers.directory.connectedNodes().forEach(peer -> peers.network.disconnect(peer.nodeId()));
+    }
     return opener(group).open(true);
   }
 

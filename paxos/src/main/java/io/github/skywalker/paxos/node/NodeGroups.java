@@ -270,9 +270,6 @@ public final class NodeGroups {
   private void afterBeat() {
     space.afterBeat();
     fileCheck.afterBeat();
-    if (resources.storage().directory().awaitsFormat()) {
-      resources.loops().background().execute(peers.formatUpgrade::finalizeIfNew);
-    }
     services.limits().backlogs().check();
     monitors.check();
     if (!registry.isClosed()) {

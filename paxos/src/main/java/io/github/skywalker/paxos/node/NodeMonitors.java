@@ -142,7 +142,6 @@ public final class NodeMonitors {
                 peers.grants.running(clock.nanos()),
                 peers.hosted.contacts(),
                 links.links().cut(),
-                resources.storage().directory().awaitsFormat(),
                 witnessLog.isOverfull());
     this.groupChecks =
         List.of(

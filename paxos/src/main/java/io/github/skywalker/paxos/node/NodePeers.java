@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.node;
 
 import com.google.common.collect.Collections2;
 import io.github.skywalker.api.BackgroundJob;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
@@ -109,6 +110,9 @@ public final class NodePeers {
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
     this.router = new MessageRouter(resources.observer());
+    for (GroupOptions group : options.groups()) { // Before a peer learns the format.
+      var unused = storage.chooseFormat(group, resources.nodeId());
+    }
     this.network = resources.address().open(storage.dataId(), storage.boot(), admission, router);
     try {
       this.directory =

@@ -60,6 +60,7 @@ public final class NodeResources {
     this.written = new LogObserver(loops, observer);
     BoundAddress bound = null;
     try {
+      OlderCluster.requireStopped(options, world);
       bound = world.bind(loops.ofNetwork(), options); // Binds before any file is written.
       this.storage =
           NodeStorage.open(options, world, loops.background(), loops.slowTasks(), labels);

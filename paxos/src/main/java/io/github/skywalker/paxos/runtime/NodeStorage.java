@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
@@ -168,6 +169,21 @@ public final class NodeStorage implements Closeable {
         new Progress(
             world.clock(),
             (done, total) -> log.info("Reading the log: {} of {} MiB", done >> 20, total >> 20)));
+  }
+
+  /**
+   * Gives a new directory the newest format, before its node founds a static group. Waits for the
+   * disk. Rule S4.
+   *
+   * @return whether the format has changed
+   */
+  public boolean chooseFormat(GroupOptions group, int self) throws IOException {
+    boolean founds = group.membership().filter(members -> members.contains(self)).isPresent();
+    if (!founds || directory.isFormatConfirmed() || !store.groups().isEmpty()) {
+      return false;
+    }
+    directory.finalizeFormat(NodeDirectory.NEWEST_FORMAT);
+    return true;
   }
 
   /** Returns the random id of the data directory. */

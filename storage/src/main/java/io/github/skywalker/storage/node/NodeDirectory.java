@@ -1,6 +1,5 @@
 package io.github.skywalker.storage.node;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.storage.disk.DamagedException;
@@ -22,18 +21,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of one node: its lock, and the file {@code node.meta}. That file has the facts
  * about the node and its peers that the node needs before it sends any message. Rule D1.
  *
- * <p>Each change replaces the file atomically. Thread: one thread, which may wait for the disk, for
- * all methods that write after {@link #open}.
+ * <p>Each change replaces the file atomically. Thread: any; the methods that write wait for the
+ * disk.
  *
- * <p>The file keeps the format of the build that created the directory until {@link #useFormat} is
- * called. Until then, an earlier build can still open the directory.
+ * <p>The last release can open the directory until {@link #useFormat} is called with a newer
+ * format. The directory of an earlier release is raised to the format of the last one when it
+ * opens.
  */
 public final class NodeDirectory implements Closeable {
 
@@ -58,11 +57,11 @@ public final class NodeDirectory implements Closeable {
   /** The newest format version of the data directory and of the messages that this build knows. */
   public static final int NEWEST_FORMAT = NodeMeta.NEWEST_FORMAT;
 
-  /**
-   * A file with the newest format that was known to the build that created the directory. Builds of
-   * format 1 neither create nor read it. It is deleted when a format is finalized.
-   */
-  static final String MADE_FOR = "made-for-format";
+  /** The format of the last release. A node runs in no older one. */
+  public static final int OLDEST_FORMAT = NodeMeta.OLDEST_FORMAT;
+
+  /** A file that the releases up to 0.8.0 write before the first {@link #META}. It is not read. */
+  private static final String MADE_FOR = "made-for-format";
 
   /** The maximum length of a data id in bytes. */
   public static final int MAX_DATA_ID_BYTES = 64;
@@ -76,9 +75,6 @@ public final class NodeDirectory implements Closeable {
   private final long longestLeaseAtStart;
   private final long start;
 
-  /** The format in the file {@link #MADE_FOR}; 1 without that file. */
-  private volatile int creatorsFormat;
-
   /**
    * Identifies the version of {@code node.meta} that this process has written last; see {@link
    * #checkOwned}.
@@ -89,19 +85,14 @@ public final class NodeDirectory implements Closeable {
   private volatile boolean isWitness;
 
   private NodeDirectory(
-      @Nullable Disk disk,
-      Path directory,
-      Closeable lock,
-      NodeMeta meta,
-      long start,
-      int creatorsFormat) {
+      @Nullable Disk disk, Path directory, Closeable lock, NodeMeta meta, long start) {
     this.disk = disk;
     this.directory = directory;
     this.lock = lock;
     this.file = directory.resolve(META);
     this.meta = meta;
     this.start = start;
-    this.creatorsFormat = creatorsFormat;
+
     this.longestLeaseAtStart = meta.longestLeaseNanos();
   }
 
@@ -130,9 +121,9 @@ public final class NodeDirectory implements Closeable {
     try {
       NodeMeta meta = load(disk, directory, clusterName, nodeId, fresh);
       long start = IdHash.of(fresh);
-      int creatorsFormat = meta.bootCount() == 0 ? NEWEST_FORMAT : readMadeFor(disk, directory);
-      NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start, creatorsFormat);
-      opened.storeStart(disk);
+
+      NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start);
+      opened.storeStart();
       return opened;
     } catch (IOException | RuntimeException e) {
       try {
@@ -144,13 +135,8 @@ public final class NodeDirectory implements Closeable {
     }
   }
 
-  private void storeStart(Disk target) throws IOException {
+  private void storeStart() throws IOException {
     try {
-      if (meta.bootCount() == 0) {
-        // First, because node.meta without this file marks a directory of version 0.1.0.
-        byte[] format = Integer.toString(NEWEST_FORMAT).getBytes(US_ASCII);
-        DurableFiles.write(target, directory.resolve(MADE_FOR), format);
-      }
       replace(meta.started(start));
     } catch (IOException failed) {
       throw new IOException(
@@ -172,7 +158,7 @@ public final class NodeDirectory implements Closeable {
   public static NodeDirectory inMemory(String clusterName, int nodeId, byte[] fresh) {
     long start = IdHash.of(fresh);
     NodeMeta meta = NodeMeta.fresh(clusterName, nodeId, fresh).started(start);
-    return new NodeDirectory(null, Path.of(""), () -> {}, meta, start, NEWEST_FORMAT);
+    return new NodeDirectory(null, Path.of(""), () -> {}, meta, start);
   }
 
   /**
@@ -214,14 +200,18 @@ public final class NodeDirectory implements Closeable {
     DurableFiles.write(disk, directory.resolve(META), meta.encode());
   }
 
-  /** Returns the format in {@link #MADE_FOR}; 1 if the file is missing or names no known format. */
-  private static int readMadeFor(Disk disk, Path directory) throws IOException {
-    byte[] bytes = DurableFiles.read(disk, directory.resolve(MADE_FOR));
-    String text = bytes == null ? "" : new String(bytes, US_ASCII);
-    return IntStream.rangeClosed(2, NEWEST_FORMAT)
-        .filter(format -> text.equals(Integer.toString(format)))
-        .findFirst()
-        .orElse(1);
+  /**
+   * Formats an empty directory like {@link #open}, and closes it. Changes nothing in a directory
+   * that the node has already.
+   */
+  public static void claim(Disk disk, Path directory, String clusterName, int nodeId, byte[] fresh)
+      throws IOException {
+    if (stored(disk, directory) == null) {
+      open(disk, directory, clusterName, nodeId, fresh).close();
+      return;
+    }
+    lock(disk, directory).close();
+    var unused = load(disk, directory, clusterName, nodeId, fresh);
   }
 
   private static Closeable lock(Disk disk, Path directory) throws IOException {
@@ -245,12 +235,11 @@ public final class NodeDirectory implements Closeable {
       Disk disk, Path directory, String clusterName, int nodeId, byte[] freshDataId)
       throws IOException {
     Path file = directory.resolve(META);
-    byte[] bytes = DurableFiles.read(disk, file);
-    if (bytes == null) {
+    NodeMeta meta = stored(disk, directory);
+    if (meta == null) {
       refuseOtherFiles(disk, directory);
       return NodeMeta.fresh(clusterName, nodeId, freshDataId);
     }
-    NodeMeta meta = NodeMeta.decode(bytes, file);
     if (!meta.clusterName().equals(clusterName)) {
       throw new DamagedException(
           String.format(
@@ -292,9 +281,15 @@ public final class NodeDirectory implements Closeable {
 
   /** Returns the id of the node that a directory belongs to; 0 if it belongs to none. */
   public static int storedNodeId(Disk disk, Path dataDirectory) throws IOException {
+    NodeMeta meta = stored(disk, dataDirectory);
+    return meta == null ? 0 : meta.nodeId();
+  }
+
+  /** Reads {@link #META} without a lock; null if the directory belongs to no node. */
+  public static @Nullable NodeMeta stored(Disk disk, Path dataDirectory) throws IOException {
     Path file = dataDirectory.toAbsolutePath().normalize().resolve(META);
     byte[] bytes = DurableFiles.read(disk, file);
-    return bytes == null ? 0 : NodeMeta.decode(bytes, file).nodeId();
+    return bytes == null ? null : NodeMeta.decode(bytes, file);
   }
 
   /** Returns the file with the ids of the managed groups that the node has forgotten. */
@@ -343,7 +338,7 @@ public final class NodeDirectory implements Closeable {
   }
 
   /** Returns a boot count that is above all earlier ones, and that no later start gets. Rule D9. */
-  public int reserveBootCount() throws IOException {
+  public synchronized int reserveBootCount() throws IOException {
     write(meta.withNextBootCount());
     return Math.toIntExact(meta.bootCount());
   }
@@ -376,45 +371,24 @@ public final class NodeDirectory implements Closeable {
   }
 
   /**
-   * Returns the newest format whose upgrade is finalized: every node of the cluster reads it, so
-   * its features may be used. It is older than {@link #format} only during a finalization, or after
-   * one that has failed.
+   * Returns the newest format whose features may be used, because every node of the cluster reads
+   * it. It is older than {@link #format} only during a finalization, or after one that has failed.
    */
   public int finalizedFormat() {
+    return Math.max(OLDEST_FORMAT, meta.finalizedFormat());
+  }
+
+  /**
+   * Returns the finalized format that peers may take over. It is below {@link #OLDEST_FORMAT} in a
+   * new or raised directory, which does not know yet whether its cluster has reached that format.
+   */
+  public int confirmedFormat() {
     return meta.finalizedFormat();
   }
 
-  /**
-   * Returns the newest format that a new cluster may choose for this directory without a call of
-   * the user. In format 1, it is the newest format of the build that created the directory. After
-   * that, it is the present format.
-   */
-  public int madeForFormat() {
-    return format() > 1 ? format() : creatorsFormat;
-  }
-
-  /** Returns whether no format is finalized yet, and a new cluster may choose one by itself. */
-  public boolean awaitsFormat() {
-    return finalizedFormat() == 1 && creatorsFormat > 1;
-  }
-
-  /**
-   * Returns the newest format of the build that created the directory, or the limit that was set
-   * since.
-   */
-  public int creatorsFormat() {
-    return creatorsFormat;
-  }
-
-  /** Stores that a new cluster must not choose a newer format, because it has an older node. */
-  public void limitMadeFor(int format) throws IOException {
-    if (format < creatorsFormat) {
-      if (disk != null) {
-        DurableFiles.write(
-            disk, directory.resolve(MADE_FOR), Integer.toString(format).getBytes(US_ASCII));
-      }
-      creatorsFormat = format;
-    }
+  /** Returns whether the node has chosen or learned the format of its cluster. */
+  public boolean isFormatConfirmed() {
+    return confirmedFormat() >= OLDEST_FORMAT;
   }
 
   /** Converts the directory, unless it has this format or a newer one. Older builds refuse it. */
@@ -427,16 +401,13 @@ public final class NodeDirectory implements Closeable {
     raiseFormats(format, format);
   }
 
-  private void raiseFormats(int used, int finalized) throws IOException {
-    if (used < 2 || used > NEWEST_FORMAT) {
-      throw new IllegalArgumentException(
-          "A directory can be converted to the formats 2 to " + NEWEST_FORMAT + ", not " + used);
-    }
-    if (used > format() || finalized > finalizedFormat()) {
-      write(meta.inFormat(Math.max(used, format()), Math.max(finalized, finalizedFormat()), start));
-    }
-    if (finalized > 1 && disk != null && disk.exists(directory.resolve(MADE_FOR))) {
-      disk.delete(directory.resolve(MADE_FOR));
+  private synchronized void raiseFormats(int used, int finalized) throws IOException {
+    Invariant.check(
+        used <= NEWEST_FORMAT, "Format %d is newer than format %d", used, NEWEST_FORMAT);
+    if (used > format() || finalized > confirmedFormat()) {
+      write(
+          meta.withFormat(
+              Math.max(used, format()), Math.max(finalized, confirmedFormat()), starts()));
     }
   }
 
@@ -491,7 +462,7 @@ public final class NodeDirectory implements Closeable {
    * Records durably that the log was created. Must be called before the first record is written to
    * the log.
    */
-  public void noteLog() throws IOException {
+  public synchronized void noteLog() throws IOException {
     if (!meta.hasLog()) {
       write(meta.withLog());
     }
@@ -513,11 +484,10 @@ public final class NodeDirectory implements Closeable {
   }
 
   /**
-   * Stores facts about peers, by node id. They are durable when this method returns, with one
-   * exception: format 1 cannot store the start and the batch of a peer, so they are only kept in
-   * memory. The data id of a peer never changes.
+   * Stores facts about peers, by node id. They are durable when this method returns. The data id of
+   * a peer never changes.
    */
-  public void notePeers(Map<Integer, PeerRecord> changed) throws IOException {
+  public synchronized void notePeers(Map<Integer, PeerRecord> changed) throws IOException {
     for (Map.Entry<Integer, PeerRecord> peer : changed.entrySet()) {
       PeerRecord known = meta.peers().get(peer.getKey());
       Invariant.check(
@@ -525,9 +495,7 @@ public final class NodeDirectory implements Closeable {
           "A peer was admitted with another data directory");
     }
     NodeMeta next = meta.withPeers(changed);
-    if (Arrays.equals(next.encode(), meta.encode())) {
-      meta = next;
-    } else {
+    if (!Arrays.equals(next.encode(), meta.encode())) {
       write(next);
     }
   }
@@ -554,7 +522,7 @@ public final class NodeDirectory implements Closeable {
    * Stores durably the longest lease that may run from now on, in nanoseconds. It may be shorter
    * than before.
    */
-  public void noteLease(long nanos) throws IOException {
+  public synchronized void noteLease(long nanos) throws IOException {
     if (nanos < 0) {
       throw new IllegalArgumentException("The lease is negative: " + nanos + " ns");
     }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param hasLog whether the log was created
  * @param longestLeaseNanos the longest lease that may still run, in nanoseconds
  * @param peers the peers that were admitted, by node id
- * @param format the format version of the file. Format 1 has none of the following fields, and does
- *     not store the start and the batch of a peer.
+ * @param format the format version of the file. Format 1 has none of the following fields, and
+ *     lacks the start and the batch of a peer. It is only read.
  * @param finalizedFormat the newest format that every node of the cluster reads and will continue
  *     to use; from 1 to {@code format}
  * @param starts the ids of all starts since the file was converted from format 1, the newest last
@@ -47,7 +47,10 @@ public record NodeMeta(
     List<Long> starts) {
 
   /** The newest format version that this build reads and writes. */
-  static final int NEWEST_FORMAT = 8;
+  static final int NEWEST_FORMAT = 9;
+
+  /** The format of the last release. A node runs in no older one. */
+  static final int OLDEST_FORMAT = 8;
 
   /** The first eight bytes of the file. Their last byte is the format version, and is 0 here. */
   private static final long MAGIC = 0x534B594E4F444500L;
@@ -55,13 +58,24 @@ public record NodeMeta(
   /** Returns the content of a new directory. */
   static NodeMeta fresh(String clusterName, int nodeId, byte[] dataId) {
     return new NodeMeta(
-        clusterName, nodeId, dataId.clone(), 0, false, 0, new TreeMap<>(), 1, 1, List.of());
+        clusterName,
+        nodeId,
+        dataId.clone(),
+        0,
+        false,
+        0,
+        new TreeMap<>(),
+        OLDEST_FORMAT,
+        1,
+        List.of());
   }
 
-  /** Returns the content after one more start. */
+  /** Returns the content after one more start, which raises an older format. Rule S7. */
   NodeMeta started(long start) {
-    return with(bootCount + 1, hasLog, longestLeaseNanos, peers)
-        .withFormat(format, finalizedFormat, format == 1 ? List.of() : append(starts, start));
+    List<Long> more = new ArrayList<>(starts);
+    more.add(start);
+    return withNextBootCount()
+        .withFormat(Math.max(format, OLDEST_FORMAT), finalizedFormat, List.copyOf(more));
   }
 
   NodeMeta withNextBootCount() {
@@ -83,12 +97,6 @@ public record NodeMeta(
     return with(bootCount, hasLog, longestLeaseNanos, all);
   }
 
-  /** Returns the same content in format 2 or later, with the id of the present start. */
-  NodeMeta inFormat(int newFormat, int newFinalizedFormat, long start) {
-    List<Long> all = starts.contains(start) ? starts : append(starts, start);
-    return withFormat(newFormat, newFinalizedFormat, all);
-  }
-
   /** Replaces the changing fields that all formats have. */
   private NodeMeta with(long boots, boolean log, long lease, SortedMap<Integer, PeerRecord> known) {
     return new NodeMeta(
@@ -96,7 +104,7 @@ public record NodeMeta(
   }
 
   /** Replaces the format, and the fields that format 1 lacks. */
-  private NodeMeta withFormat(int version, int finalized, List<Long> ids) {
+  NodeMeta withFormat(int version, int finalized, List<Long> ids) {
     return new NodeMeta(
         clusterName,
         nodeId,
@@ -108,12 +116,6 @@ public record NodeMeta(
         version,
         finalized,
         ids);
-  }
-
-  private static List<Long> append(List<Long> starts, long start) {
-    List<Long> more = new ArrayList<>(starts);
-    more.add(start);
-    return List.copyOf(more);
   }
 
   public byte[] encode() {
@@ -130,17 +132,13 @@ public record NodeMeta(
       for (Map.Entry<Integer, PeerRecord> peer : peers.entrySet()) {
         out.writeInt(peer.getKey());
         writeBytes(out, peer.getValue().dataId());
-        if (format > 1) {
-          out.writeLong(peer.getValue().start());
-          out.writeLong(peer.getValue().batch());
-        }
+        out.writeLong(peer.getValue().start());
+        out.writeLong(peer.getValue().batch());
       }
-      if (format > 1) {
-        out.writeByte(finalizedFormat - 1); // In format 2, this is the boolean "finalized".
-        out.writeInt(starts.size());
-        for (long start : starts) {
-          out.writeLong(start);
-        }
+      out.writeByte(finalizedFormat - 1); // In format 2, this is the boolean "finalized".
+      out.writeInt(starts.size());
+      for (long start : starts) {
+        out.writeLong(start);
       }
       out.writeInt(Checksum.of(bytes.toByteArray(), bytes.size()));
     } catch (IOException e) {

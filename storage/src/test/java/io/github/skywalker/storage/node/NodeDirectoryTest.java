@@ -1,6 +1,7 @@
 package io.github.skywalker.storage.node;
 
 import static io.github.skywalker.storage.node.NodeDirectory.NEWEST_FORMAT;
+import static io.github.skywalker.storage.node.NodeDirectory.OLDEST_FORMAT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -66,7 +67,7 @@ class NodeDirectoryTest {
       each.setFaults((operation, file) -> null);
       NodeDirectory opened = open(each);
       assertTrue(opened.bootCount() > boots);
-      assertEquals(NodeDirectory.NEWEST_FORMAT, opened.creatorsFormat(), "seed " + seed);
+      assertFalse(opened.isFormatConfirmed(), "seed " + seed);
     }
   }
 
@@ -154,8 +155,7 @@ class NodeDirectoryTest {
     disk.createDirectories(DIRECTORY.resolve(NodeDirectory.LOG));
     disk.lose(META);
     DamagedException e = assertThrows(DamagedException.class, () -> open(disk));
-    assertTrue(
-        e.getMessage().contains("holds log, made-for-format, but no node.meta"), e.getMessage());
+    assertTrue(e.getMessage().contains("holds log, but no node.meta"), e.getMessage());
     assertFalse(disk.exists(META));
   }
 
@@ -192,24 +192,15 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void theFormatStaysOldUntilTheNewestOneIsRequested() throws IOException {
+  void aNewDirectoryHasTheFormatOfTheLastReleaseUntilItLearnsAnother() throws IOException {
     NodeDirectory opened = open(disk);
-    opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
-    assertEquals(1, opened.format());
-    assertEquals(NEWEST_FORMAT, opened.madeForFormat());
-    disk.crash();
-    opened = open(disk);
-    assertEquals(1, opened.format());
-    assertEquals(List.of(), opened.starts());
-    assertEquals(0, opened.peer(2).start(), "Format 1 has no place for it");
-
-    opened.useFormat(NEWEST_FORMAT);
     opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
     long first = opened.start();
     disk.crash();
     opened = NodeDirectory.open(disk, DIRECTORY, "c", 1, "another start".getBytes(US_ASCII));
-    assertEquals(NEWEST_FORMAT, opened.format());
-    assertTrue(opened.finalizedFormat() < NodeDirectory.NEWEST_FORMAT);
+    assertEquals(OLDEST_FORMAT, opened.format());
+    assertEquals(OLDEST_FORMAT, opened.finalizedFormat());
+    assertFalse(opened.isFormatConfirmed());
     assertEquals(List.of(first, opened.start()), opened.starts());
     assertEquals(new PeerRecord(new byte[] {1}, 17, 18), opened.peer(2));
 
@@ -217,24 +208,37 @@ class NodeDirectoryTest {
     opened.useFormat(NEWEST_FORMAT);
     disk.crash();
     opened = open(disk);
-    assertEquals(NodeDirectory.NEWEST_FORMAT, opened.finalizedFormat());
+    assertEquals(NEWEST_FORMAT, opened.confirmedFormat());
     assertEquals(3, opened.starts().size());
+  }
+
+  @Test
+  void anOlderDirectoryIsRaisedWhenItOpensAndNotWhenItIsClaimed() throws IOException {
+    open(disk).close();
+    disk.damage(META, bytes -> sealed(bytes, 7, (byte) 3));
+
+    NodeDirectory.claim(disk, DIRECTORY, "c", 1, FRESH);
+    assertThrows(DamagedException.class, () -> NodeDirectory.claim(disk, DIRECTORY, "c", 2, FRESH));
+    assertEquals(3, NodeDirectory.stored(disk, DIRECTORY).format());
+    assertEquals(1, NodeDirectory.stored(disk, DIRECTORY).bootCount());
+
+    assertFalse(open(disk).isFormatConfirmed());
+    disk.crash();
+    assertEquals(OLDEST_FORMAT, NodeDirectory.stored(disk, DIRECTORY).format());
   }
 
   @Test
   void aFormatStaysFinalizedWhileTheNextOneIsPrepared() throws IOException {
     NodeDirectory opened = open(disk);
-    opened.finalizeFormat(2);
-    assertEquals(2, opened.madeForFormat(), "The cluster is no longer new");
+    opened.finalizeFormat(OLDEST_FORMAT);
 
     opened.useFormat(NEWEST_FORMAT);
-    opened.finalizeFormat(2);
+    opened.finalizeFormat(OLDEST_FORMAT);
     disk.crash();
 
     opened = open(disk);
     assertEquals(NEWEST_FORMAT, opened.format());
-    assertEquals(2, opened.finalizedFormat());
-    assertTrue(opened.finalizedFormat() < NodeDirectory.NEWEST_FORMAT);
+    assertEquals(OLDEST_FORMAT, opened.confirmedFormat());
   }
 
   @Test

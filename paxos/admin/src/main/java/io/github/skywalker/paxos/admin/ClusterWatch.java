@@ -149,8 +149,7 @@ final class ClusterWatch {
     }
     problems.addAll(firstOfNodes, Problem.ofHalted(reports, layout != null));
     problems.addAll(Problem.ofWarnings(reports, layout != null));
-    problems.addAll(
-        Problem.ofUpgrade(reports, node.formats().isFinalized() || node.formats().isFounding()));
+    problems.addAll(Problem.ofUpgrade(reports, node.formats().isFinalized()));
     problems.sort(Comparator.comparing(Problem::level));
     long now = System.currentTimeMillis();
     Map<Integer, Figures> figures = history.add(now, System.nanoTime(), reports);

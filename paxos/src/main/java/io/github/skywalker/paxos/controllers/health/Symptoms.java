@@ -62,9 +62,6 @@ public record Symptoms(
     } else {
       note.accept(Fault.NO_PROPOSER, cutToProposer(group, view, facts) != null);
       note.accept(Fault.REFUSES, view.haltReason() != null);
-      // A founder does not know yet which features its cluster will have. Rule S4.
-      note.accept(
-          Fault.NO_FORMAT, storage.directory().awaitsFormat() && view.founding().contains(self()));
       note.accept(Fault.NO_TIME, group.awaitsTime());
       note.accept(Fault.NO_VERSIONS, group.awaitsVersions());
       note.accept(Fault.HANGS, group.status().hangsForLong() && facts.has(ReplicaFacts::executes));
@@ -151,7 +148,7 @@ public record Symptoms(
       case WITNESS_REFUSES, REFUSES ->
           (group.isWitness() ? "this witness does not vote: " : "this node refuses proposals: ")
               + view.whyNotVoting();
-      case NO_FORMAT -> "the new cluster is choosing its format";
+
       case NO_TIME -> "this node refuses proposals: " + ProposalCheck.NO_TIME;
       case NO_VERSIONS -> "the new group is about to rise to the versions of its machines";
       case NO_FULL_MEMBER -> "no full member works, and a witness cannot lead";

@@ -6,6 +6,7 @@ import io.github.skywalker.network.Visitors;
 import io.github.skywalker.paxos.managed.JoinedCluster;
 import io.github.skywalker.paxos.protocol.heartbeats.Grants;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.paxos.runtime.OlderCluster;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Heartbeat;
 import io.github.skywalker.proto.Hello;
@@ -52,12 +53,13 @@ public final class PeerAdmission implements Admission {
    */
   private static final long STORE_PERIOD_NANOS = 10_000_000_000L;
 
-  /** The newest format of the last release. A node that does not know it is refused. Rule S1. */
-  private static final int LAST_RELEASED_FORMAT = 7;
-
   private static final String TOO_OLD =
-      "it runs a version before 0.7.0, and this version works only with 0.7.0 and later:"
-          + " upgrade all nodes to 0.7.0 first";
+      "it runs a version before 0.8.0, and this version works only with 0.8.0 and later:"
+          + " upgrade all nodes to 0.8.0 first";
+
+  private static final String TWO_RELEASES =
+      "the two nodes have founded their groups with different versions. Start the one that came"
+          + " later with the version of the other, and an empty data directory";
 
   /** The refusal of a node with another data directory. */
   static final String OTHER_DIRECTORY =
@@ -153,14 +155,13 @@ public final class PeerAdmission implements Admission {
   /** Returns the starts of this node, for a handshake with a peer. Thread: any. */
   @Override
   public StartRecord introduce(int toNode) {
-    int finalized = directory.finalizedFormat(); // First, so that it never exceeds the format.
+    int finalized = directory.confirmedFormat(); // First, so that it never exceeds the format.
     List<Long> starts = directory.starts();
     StartRecord.Builder record =
         StartRecord.newBuilder()
             .setNewestFormat(NodeDirectory.NEWEST_FORMAT)
             .setFormat(directory.format())
             .setFinalizedFormat(finalized)
-            .setMadeForFormat(directory.madeForFormat())
             .setId(directory.start())
             .setClusterId(cluster.id())
             .setWitness(directory.isWitness())
@@ -194,7 +195,7 @@ public final class PeerAdmission implements Admission {
         writer.noteLoss(refusal.getReportedBatch());
       }
       case EARLIER_START_WANTED -> wanted.put(node, refusal.getWantedStart());
-      case NEWER_FORMAT_WANTED -> follow(refusal.getWantedFormat());
+      case NEWER_FORMAT_WANTED -> follow(node, refusal.getWantedFormat());
       case OTHER_REASON, UNRECOGNIZED -> {}
     }
   }
@@ -216,7 +217,7 @@ public final class PeerAdmission implements Admission {
   }
 
   /** Uses a format, because another node has reported it as finalized. Thread: any. */
-  private void follow(int format) {
+  private void follow(int node, int format) {
     if (format > NodeDirectory.NEWEST_FORMAT) {
       log.warn("The cluster has finalized format {}, which this version cannot read.", format);
       return;
@@ -224,7 +225,9 @@ public final class PeerAdmission implements Admission {
     loop.execute(
         () -> {
           try {
-            directory.finalizeFormat(format);
+            if (mayFollow(node, format)) {
+              directory.finalizeFormat(format);
+            }
           } catch (IOException failed) {
             log.warn(
                 "The cluster has finalized its upgrade, but this node cannot write its data"
@@ -233,6 +236,17 @@ public final class PeerAdmission implements Admission {
                 failed);
           }
         });
+  }
+
+  /**
+   * Whether this node takes a newer format over from a peer. An unknown founder of a static group
+   * may have chosen it alone, while other nodes still run the last release. Rule S4.
+   */
+  private boolean mayFollow(int node, int format) {
+    return !directory.isFormatConfirmed()
+        || directory.format() >= format
+        || directory.peer(node) != null
+        || !cluster.id().isEmpty();
   }
 
   /* The starts of peers. */
@@ -302,7 +316,7 @@ public final class PeerAdmission implements Admission {
       return Verdict.refused(
           RefusalKind.OTHER_REASON, "it belongs to another managed cluster with the same name");
     }
-    if (start.getNewestFormat() < LAST_RELEASED_FORMAT) {
+    if (start.getNewestFormat() < NodeDirectory.OLDEST_FORMAT) {
       return Verdict.refused(RefusalKind.OTHER_REASON, TOO_OLD);
     }
     int finalized = directory.finalizedFormat();
@@ -311,9 +325,12 @@ public final class PeerAdmission implements Admission {
           RefusalKind.OTHER_REASON,
           "its version reads formats up to "
               + start.getNewestFormat()
-              + ", and the upgrade of this cluster to format "
+              + ", and node "
+              + labels.ofNode(resources.nodeId())
+              + " uses format "
               + finalized
-              + " is finalized: start it with a version that reads this format");
+              + ": start it with a version that reads this format. All founders of a cluster need"
+              + " the same version");
     }
     PeerRecord known = directory.peer(hello.getNodeId());
     // A new directory lacks the votes of the former one. Rule S1.
@@ -346,19 +363,24 @@ public final class PeerAdmission implements Admission {
             reportedBatch);
       }
     }
+    if (!directory.isFormatConfirmed() && OlderCluster.isPartOfIt(start)) {
+      return Verdict.refused(
+          RefusalKind.OTHER_REASON, OlderCluster.describe(start.getFinalizedFormat()));
+    }
     if (start.getFormat() < finalized) {
       return Verdict.newerFormatWanted(finalized);
     }
     int peersFormat = start.getFinalizedFormat();
     // A peer with a format that this version cannot read refuses this node.
-    if (peersFormat > finalized && peersFormat <= NodeDirectory.NEWEST_FORMAT) {
-      boolean isNew = directory.awaitsFormat();
+    if (peersFormat > directory.confirmedFormat()
+        && peersFormat >= NodeDirectory.OLDEST_FORMAT
+        && peersFormat <= NodeDirectory.NEWEST_FORMAT) {
+      if (!mayFollow(hello.getNodeId(), peersFormat)) {
+        return Verdict.refused(RefusalKind.OTHER_REASON, TWO_RELEASES);
+      }
       directory.finalizeFormat(peersFormat); // Switches before messages of that format arrive.
       log.info(
-          isNew
-              ? "Node {}={}:{} reports that the cluster uses format {}. This new node uses it, too."
-              : "Node {}={}:{} reports that the upgrade to format {} is finalized. This node now"
-                  + " uses this format, too.",
+          "Node {}={}:{} reports that the cluster uses format {}. This node now uses it, too.",
           hello.getNodeId(), // A new node has no labels yet.
           hello.getHost(),
           hello.getPort(),
@@ -378,16 +400,13 @@ public final class PeerAdmission implements Admission {
     int node = hello.getNodeId();
     StartRecord start = hello.getStart();
     PeerRecord known = directory.peer(node);
-    // Format 1 does not keep the ids of starts.
-    boolean isKept = start.getFormat() > 1;
-    long id = isKept ? start.getId() : known == null ? 0 : known.start();
     long batch =
         known != null && known.start() == start.getId() ? known.batch() : start.getRecoveredBatch();
     // A node whose log has failed neither votes nor counts votes until its restart. Rule S1.
     boolean stores = !resources.written().failure().isDone();
     if (stores) {
       directory.notePeers(
-          Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
+          Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), start.getId(), batch)));
     }
     running.put(
         node, new Running(start, ImmutableSortedMap.copyOf(start.getAttributesMap()), stores));
@@ -409,25 +428,6 @@ public final class PeerAdmission implements Admission {
     }
     Running process = running.get(node);
     return process == null ? Map.of() : process.attributes;
-  }
-
-  /**
-   * Stores the starts of peers that have just changed their format. Format 1 does not keep the ids
-   * of starts.
-   *
-   * @param starts the present start of each peer, by node id
-   */
-  void noteStarts(Map<Integer, Long> starts) throws IOException {
-    Map<Integer, PeerRecord> changed = new HashMap<>();
-    starts.forEach(
-        (node, start) -> {
-          Running process = running.get(node);
-          PeerRecord known = directory.peer(node);
-          if (process != null && process.start.getId() == start && known != null) {
-            changed.put(node, new PeerRecord(known.dataId(), start, known.batch()));
-          }
-        });
-    directory.notePeers(changed);
   }
 
   /** Returns the connections and answers of the admitted processes. Thread: any. */

@@ -20,7 +20,7 @@ public final class Readiness {
     NO_MASTER(ProblemKind.NO_MASTER),
     NO_PROPOSER(ProblemKind.NO_MASTER),
     REFUSES(ProblemKind.REFUSES),
-    NO_FORMAT(ProblemKind.REFUSES),
+
     NO_TIME(ProblemKind.REFUSES),
     NO_VERSIONS(ProblemKind.LAGS),
     NO_FULL_MEMBER(ProblemKind.NO_MASTER),

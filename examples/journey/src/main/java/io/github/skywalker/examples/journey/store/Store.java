@@ -209,7 +209,7 @@ public final class Store implements AutoCloseable {
   /** Returns whether the cluster leaves format 1 without a command of the operator. */
   private boolean awaitsSlots() {
     Formats formats = node.formats();
-    return formats.enabled() >= 2 || formats.isFounding();
+    return formats.enabled() >= 2;
   }
 
   private boolean hasFormat2() {

@@ -54,9 +54,7 @@ final class Convergence {
   }
 
   private List<Host> running() {
-    return script.hosts.stream()
-        .filter(host -> host.isOpen() && !managed.awaitsUpgrade(host))
-        .toList();
+    return script.hosts.stream().filter(Host::isOpen).toList();
   }
 
   /**

@@ -21,7 +21,7 @@ final class AdmittedStarts {
 
   private final Judge judge;
   private final Map<Pair, StartRecord> admitted = new HashMap<>();
-  private final Map<Pair, Long> admittedInFormat1 = new HashMap<>();
+
   private final Map<Report, Long> reported = new HashMap<>();
 
   AdmittedStarts(Judge judge) {
@@ -56,17 +56,8 @@ final class AdmittedStarts {
    */
   void admitted(SimNetwork by, int node, StartRecord start, long reported) {
     this.reported.putIfAbsent(new Report(by, node), 0L);
-    // Data directories of format 1 do not store the ids of starts.
+
     Pair pair = new Pair(by.id() + by.dataId(), node);
-    if (start.getFormat() <= 1) {
-      admittedInFormat1.put(pair, start.getId());
-      return;
-    }
-    Long unstored = admittedInFormat1.remove(pair);
-    if (unstored != null && unstored != start.getId()) {
-      // The node could not compare this process with that one, so its reports bind no later one.
-      this.reported.put(new Report(by, node), 0L);
-    }
     StartRecord before = admitted.put(pair, start);
     if (before == null || before.getId() == start.getId()) {
       return;

@@ -55,8 +55,10 @@ public enum Feature {
   BOUNDED_LOGS("logs shortened for the bound of the node", 3, Nodes.ANY),
   /** A backup is taken during transfers, and replaces the cluster at the end. */
   BACKUPS("backups written"),
-  /** The cluster begins in format 3, and an operator finalizes the upgrade. */
-  OLDER_FORMAT("proposals executed in the older format", Nodes.FIXED),
+  /**
+   * The cluster begins in the format of the last release, and an operator finalizes the upgrade.
+   */
+  OLDER_FORMAT("proposals executed in the older format"),
   /** An operator changes the numbers of replicas. */
   RESIZES("resize: OK"),
   /** An operator pauses the moves for a while. */

@@ -71,8 +71,8 @@ public final class ManagedHosts {
     if (swarm.seed.scenario() == Scenario.MANAGED_WITNESSES) {
       this.witnessHosts = random.nextInt(4) == 0 ? Set.of(3) : Set.of(3, 6);
     } else if (swarm.has(Feature.WITNESSES)) {
-      // In the older format, a witness cannot be at a join address.
-      this.witnessHosts = Set.of(swarm.has(Feature.OLDER_FORMAT) ? 4 : 3);
+
+      this.witnessHosts = Set.of(3);
     } else {
       this.witnessHosts = Set.of();
     }
@@ -207,18 +207,6 @@ public final class ManagedHosts {
       }
     }
     script.fabric.scheduler().after(script.swarm.leaseNanos / 4, this::watch);
-  }
-
-  /**
-   * Whether a running host is a witness that cannot join, because the cluster has an older format.
-   */
-  public boolean awaitsUpgrade(Host host) {
-    return script.swarm.has(Feature.OLDER_FORMAT)
-        && isWitness(host)
-        && clusterOf(host).isEmpty()
-        && fullHosts().stream()
-            .filter(Host::isOpen)
-            .noneMatch(full -> Script.node(full).formats().isFinalized());
   }
 
   public boolean hasJoined(Host host) {

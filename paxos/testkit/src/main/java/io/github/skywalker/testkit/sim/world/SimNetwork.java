@@ -86,7 +86,7 @@ public final class SimNetwork implements Network {
   private final Map<Integer, Reassembly> sentFragments = new TreeMap<>();
   private final PieceRequests requests;
   private final EarlyVotes earlyVotes;
-  private final UpgradeAttempts upgradeAttempts;
+
   private boolean closed;
 
   SimNetwork(
@@ -108,7 +108,6 @@ public final class SimNetwork implements Network {
     this.receiver = receiver;
     this.requests = new PieceRequests(process, fabric);
     this.earlyVotes = new EarlyVotes(process, fabric.judge());
-    this.upgradeAttempts = new UpgradeAttempts(process, fabric.judge());
   }
 
   public int id() {
@@ -150,7 +149,7 @@ public final class SimNetwork implements Network {
     requests.sent(node, whole);
     process.sentAccepts().sent(node, message);
     earlyVotes.sends(message);
-    upgradeAttempts.sends(message);
+
     Peer peer = peers.get(node);
     if (peer == null || closed) {
       return;

@@ -133,7 +133,7 @@ public final class Swarm {
 
   /**
    * Whether nodes send the ids of their starts to each other. Without them, a directory that was
-   * put back is admitted, as it is in format 1.
+   * put back is admitted, so that the later defences must detect it.
    */
   final boolean tellsStarts;
 

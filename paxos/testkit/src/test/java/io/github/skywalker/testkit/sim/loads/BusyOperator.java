@@ -101,9 +101,7 @@ public final class BusyOperator extends CatalogOperator implements GroupNames {
                 Fault.CUT_LOGS,
                 Fault.ROLLBACKS)
             .anyMatch(swarm::has);
-    // The finalization that admits a witness comes only after the groups have their members.
-    List<Host> hosts = swarm.has(Feature.OLDER_FORMAT) ? managed.fullHosts() : script.hosts;
-    int most = Math.min(MAX_REPLICAS, hosts.size());
+    int most = Math.min(MAX_REPLICAS, script.hosts.size());
     return random.nextBoolean() ? 3 : random.nextInt(losesDisks ? 3 : 1, most + 1);
   }
 

@@ -111,17 +111,13 @@ public final class SpecialRequests {
    * Begins the commands that throw on only some replicas, or until a restart. An orchestrator would
    * wait for them without end.
    */
-  public void beginUnevenFailures(BooleanSupplier maySkip) {
+  public void beginUnevenFailures() {
     if (swarm.has(Feature.SKIPS)) {
       clients.recur(
           "propose a command that throws unevenly",
           swarm.runNanos / 4,
           operator,
-          (random, host, group) -> {
-            if (maySkip.getAsBoolean()) {
-              proposeUneven(random, host, releases.reference(group.id));
-            }
-          });
+          (random, host, group) -> proposeUneven(random, host, releases.reference(group.id)));
     }
   }
 

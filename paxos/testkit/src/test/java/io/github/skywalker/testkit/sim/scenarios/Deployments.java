@@ -59,7 +59,7 @@ final class Deployments implements Orchestrator.Application {
   private final ReleaseOperator releaseOperator;
   private final RoutedClients clients;
   private final Divergences divergences;
-  private final OlderFormat format;
+
   private final Orchestrator orchestrator;
   private final RolloutFaults faults;
 
@@ -80,8 +80,7 @@ final class Deployments implements Orchestrator.Application {
       ReleasedMachines releases,
       ReleaseOperator releaseOperator,
       RoutedClients clients,
-      Divergences divergences,
-      OlderFormat format) {
+      Divergences divergences) {
     this.stage = stage;
     this.script = stage.script();
     this.swarm = script.swarm;
@@ -90,7 +89,7 @@ final class Deployments implements Orchestrator.Application {
     this.releaseOperator = releaseOperator;
     this.clients = clients;
     this.divergences = divergences;
-    this.format = format;
+
     Build first = new Build(releases.firstVersion(), Build.Bug.NONE);
     this.orchestrator =
         new Orchestrator(script, NAME, script.hosts, managed.fullHosts(), first, this);
@@ -179,9 +178,7 @@ final class Deployments implements Orchestrator.Application {
     if (!steps.isEmpty()) {
       Collections.shuffle(steps, new Random(script.random.nextLong()));
     }
-    if (format.isOver()) {
-      steps.addAll(decisions.steps(orchestrator, faults));
-    }
+    steps.addAll(decisions.steps(orchestrator, faults));
     if (steps.isEmpty()) {
       return;
     }
@@ -240,9 +237,7 @@ final class Deployments implements Orchestrator.Application {
 
   /** Rolls out a faulty build to some or all instances, and then undoes or corrects it. */
   private void release(Build.Bug bug) {
-    if (format.needsFinalization()) {
-      format.finish();
-    }
+
     Build good = orchestrator.wanted();
     Build faulty = new Build(good.version(), bug);
     int count = orchestrator.instances().size();

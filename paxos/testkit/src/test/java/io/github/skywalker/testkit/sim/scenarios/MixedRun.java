@@ -122,7 +122,7 @@ final class MixedRun {
     this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
     this.format = new OlderFormat(script, operator);
     this.deployments =
-        new Deployments(stage, managed, releases, releaseOperator, clients, divergences, format);
+        new Deployments(stage, managed, releases, releaseOperator, clients, divergences);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
     this.pairs = new Pairs(fabric.figures());
     this.checkpointBugs = new CheckpointBugs(script, agenda);
@@ -247,14 +247,11 @@ final class MixedRun {
     }
   }
 
-  /** Creates the cluster and its groups. A witness cannot join in the older format. */
+  /** Creates the cluster and its groups. */
   private boolean found() {
-    boolean isOlder = swarm.has(Feature.OLDER_FORMAT);
-    if (isOlder) {
-      managed.fullHosts().forEach(format::createDirectory);
-    }
+    format.createDirectories(deployments.firstHosts());
     deployments.firstHosts().forEach(Host::start);
-    script.hosts.stream().filter(host -> managed.isWitness(host) && !isOlder).forEach(Host::start);
+    script.hosts.stream().filter(managed::isWitness).forEach(Host::start);
     fabric
         .figures()
         .add(Feature.EPHEMERAL_NODES.figure(), swarm.has(Feature.EPHEMERAL_NODES) ? 1 : 0);
@@ -284,7 +281,7 @@ final class MixedRun {
     releaseOperator.beginRepairs();
     feeds.begin(deployments::allowsPauses);
     clients.begin(operator);
-    BooleanSupplier mayHaveBugs = () -> format.isOver() && !deployments.needsCalm();
+    BooleanSupplier mayHaveBugs = () -> !deployments.needsCalm();
     requests.begin(mayHaveBugs);
     disputes.begin(mayHaveBugs);
   }
@@ -302,7 +299,7 @@ final class MixedRun {
     }
     operator.beginForFeatures();
     releaseOperator.beginDeployments();
-    requests.beginUnevenFailures(format::isOver);
+    requests.beginUnevenFailures();
     checkpointBugs.begin(() -> !agenda.hasStopped());
     faults.begin();
     script.pass(swarm.runNanos);

@@ -1,25 +1,26 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.github.skywalker.api.Formats;
-import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.storage.node.NodeMeta;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
 import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Lets a managed cluster begin in format 3, and finalizes its upgrade. */
+/** Lets a managed cluster begin in the format of the last release, and finalizes its upgrade. */
 @NullMarked
 final class OlderFormat {
 
-  private static final int FORMAT = 3;
-  private static final Path MADE_FOR = Path.of("/data/made-for-format").toAbsolutePath();
+  private static final Path DATA = Path.of("/data").toAbsolutePath();
 
   private final Script script;
   private final CatalogOperator operator;
@@ -33,14 +34,23 @@ final class OlderFormat {
     this.isOver = !script.swarm.has(Feature.OLDER_FORMAT);
   }
 
-  /** Gives a host a new data directory, as the version with the older format creates it. */
-  void createDirectory(Host host) {
-    host.start();
-    host.kill();
-    try {
-      DurableFiles.write(host.disk(), MADE_FOR, Integer.toString(FORMAT).getBytes(US_ASCII));
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+  /** Gives the founders data directories as they have them in a cluster of the last release. */
+  void createDirectories(List<Host> founders) {
+    if (isOver) {
+      return;
+    }
+    for (Host host : founders) {
+      host.start();
+      host.kill();
+      try {
+        NodeMeta meta = Objects.requireNonNull(NodeDirectory.stored(host.disk(), DATA));
+        try (NodeDirectory directory =
+            NodeDirectory.open(host.disk(), DATA, meta.clusterName(), meta.nodeId(), new byte[1])) {
+          directory.finalizeFormat(Releases.LAST_FORMAT);
+        }
+      } catch (IOException failed) {
+        throw new UncheckedIOException(failed);
+      }
     }
   }
 
@@ -48,11 +58,11 @@ final class OlderFormat {
   boolean isInUse() {
     return !isOver
         && formats().findAny().isPresent()
-        && formats().allMatch(formats -> formats.enabled() <= FORMAT);
+        && formats().allMatch(formats -> formats.enabled() == Releases.LAST_FORMAT);
   }
 
   /** Whether the cluster has the features of the newest format. */
-  boolean isOver() {
+  private boolean isOver() {
     return isOver && formats().allMatch(Formats::isFinalized);
   }
 
@@ -65,7 +75,7 @@ final class OlderFormat {
     if (!isOver
         && host.isOpen()
         && !host.isWitness()
-        && Script.node(host).formats().enabled() >= FORMAT) {
+        && !Script.node(host).control().catalog().layout().clusterId().isEmpty()) {
       operator.call(
           host, "finalize", node -> node.control().finalizeUpgrade().thenRun(() -> isOver = true));
     }

@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -75,24 +74,6 @@ public final class Pairs {
   private static final List<Part> PARTS =
       Stream.concat(FEATURES.stream(), FAULTS.stream()).toList();
 
-  private static final String NO_WAITS = "before format 4, a replica halts when its machine throws";
-  private static final String NO_DECISIONS = "a decision needs format 4";
-
-  /** The features that cannot happen in the older format, with the reasons. */
-  private static final Map<Feature, String> NEED_NEWEST_FORMAT =
-      Map.ofEntries(
-          Map.entry(Feature.MESSAGES, "messages wait for format 4"),
-          Map.entry(Feature.VERSIONS, "versions rise only in format 4"),
-          Map.entry(Feature.SKIPS, NO_WAITS),
-          Map.entry(Feature.THROWING_RELEASES, NO_WAITS),
-          Map.entry(Feature.UNDOING, "only faulty releases are undone, and they need format 4"),
-          Map.entry(Feature.DISPUTES, NO_DECISIONS),
-          Map.entry(Feature.DIVERGING_RELEASES, NO_DECISIONS),
-          Map.entry(Feature.WRONG_DECISIONS, NO_DECISIONS),
-          Map.entry(Feature.ABSENT_REPLICAS, NO_DECISIONS),
-          Map.entry(Feature.WITNESSES, "a witness joins only a cluster in format 4"),
-          Map.entry(Feature.FULL_DISKS, "batches have the mark of a full disk only in format 4"));
-
   private record Pair(Part first, Part second) {
     @Override
     public String toString() {
@@ -105,15 +86,9 @@ public final class Pairs {
 
     /** Returns why no run can reach the pair; null if one can. */
     @Nullable String obstacle() {
-      if (EnumSet.of(first.nodes(), second.nodes())
-          .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))) {
-        return hasOlderFormat()
-            ? "an ephemeral node moves its replicas away only in format 6"
-            : "an ephemeral node never keeps its name without its disk";
-      }
-      Part other = first.equals(OLDER_FORMAT) ? second : first;
-      return hasOlderFormat() && other.kind instanceof Feature feature
-          ? NEED_NEWEST_FORMAT.get(feature)
+      return EnumSet.of(first.nodes(), second.nodes())
+              .equals(EnumSet.of(Feature.Nodes.FIXED, Feature.Nodes.EPHEMERAL))
+          ? "an ephemeral node never keeps its name without its disk"
           : null;
     }
   }

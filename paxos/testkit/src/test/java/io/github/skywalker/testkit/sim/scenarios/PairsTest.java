@@ -74,14 +74,13 @@ class PairsTest {
   @Test
   void anImpossiblePairHasAReasonAndMustNotHappen() {
     assertTrue(
-        Pairs.table(figures).contains("messages + older format: messages wait for format 4"));
-    assertFalse(Pairs.unexpected(figures).contains("messages + older format is missing"));
+        Pairs.table(figures).contains("ephemeral nodes + wipes: an ephemeral node never keeps"));
+    assertFalse(Pairs.unexpected(figures).contains("ephemeral nodes + wipes is missing"));
 
-    happen(Feature.OLDER_FORMAT, Feature.MESSAGES);
-    pairs.noteOlderFormat();
+    happen(Feature.EPHEMERAL_NODES, Feature.WIPES);
     pairs.count();
 
     assertTrue(
-        Pairs.unexpected(figures).contains("messages + older format is listed as impossible"));
+        Pairs.unexpected(figures).contains("ephemeral nodes + wipes is listed as impossible"));
   }
 }
