@@ -40,6 +40,9 @@ public interface AnyLibrary {
    */
   AnyNode start(List<String> addresses, int place, int nodeId, Path data) throws IOException;
 
+  /** Starts a node with the static group 0. The nodes 1 to 3 found it, and others follow it. */
+  AnyNode startStatic(List<String> addresses, int nodeId, Path data) throws IOException;
+
   /** Connects a client. */
   Sender connect(List<String> addresses) throws IOException;
 

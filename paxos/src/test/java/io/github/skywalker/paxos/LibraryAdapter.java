@@ -4,8 +4,10 @@ import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 import static io.github.skywalker.paxos.ReleasedNodes.text;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LocalReplica;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /** The library of this class's loader. It may use only members that the last release has too. */
 public final class LibraryAdapter implements AnyLibrary {
@@ -44,6 +47,26 @@ public final class LibraryAdapter implements AnyLibrary {
       NodeDirectory.open(new FileDisk(), data, options.clusterName(), nodeId, dataId).close();
     }
     return new NodeAdapter(PaxosNode.start(options), histories);
+  }
+
+  @Override
+  public AnyNode startStatic(List<String> addresses, int nodeId, Path data) throws IOException {
+    List<Member> all =
+        IntStream.rangeClosed(1, addresses.size())
+            .mapToObj(id -> Member.parse(id + "=" + addresses.get(id - 1)))
+            .toList();
+    List<Member> founders = all.subList(0, 3);
+    GroupOptions.Builder group = GroupOptions.builder(0).machine(new History());
+    NodeOptions options =
+        NodeOptions.builder()
+            .self(all.get(nodeId - 1))
+            .dataDirectory(data)
+            .lease(Duration.ofSeconds(1))
+            .segmentBytes(4 << 20)
+            .diskReserveBytes(0)
+            .group((nodeId <= 3 ? group.foundingMembers(founders) : group.follow(founders)).build())
+            .build();
+    return new NodeAdapter(PaxosNode.start(options), Map.of());
   }
 
   @Override

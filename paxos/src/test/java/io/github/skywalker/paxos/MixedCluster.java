@@ -16,8 +16,8 @@ import java.util.concurrent.Callable;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A managed cluster whose nodes run different versions of the library. The nodes 1 to 3 are the
- * founders, and node 4 is in the zone of node 1.
+ * A cluster whose nodes run different versions of the library. The nodes 1 to 3 are the founders,
+ * and node 4 is in the zone of node 1.
  */
 final class MixedCluster implements AutoCloseable {
 
@@ -26,6 +26,9 @@ final class MixedCluster implements AutoCloseable {
   private final Path directory;
   private final List<String> addresses = new ArrayList<>();
   private final SortedMap<Integer, AnyNode> nodes = new TreeMap<>();
+
+  /** Whether the nodes have a static group in place of a catalog. */
+  boolean isStatic;
 
   MixedCluster(Path directory) throws IOException {
     this.directory = directory;
@@ -49,7 +52,15 @@ final class MixedCluster implements AutoCloseable {
 
   /** Starts a node, and does not wait until it has joined. */
   void start(int id, AnyLibrary library) throws IOException {
-    nodes.put(id, library.start(addresses, id - 1, id, directory.resolve("node-" + id)));
+    nodes.put(
+        id,
+        isStatic
+            ? library.startStatic(addresses, id, data(id))
+            : library.start(addresses, id - 1, id, data(id)));
+  }
+
+  Path data(int id) {
+    return directory.resolve("node-" + id);
   }
 
   void stop(int id) {
@@ -84,7 +95,8 @@ final class MixedCluster implements AutoCloseable {
       Await.slowly(120, what).until(condition);
     } catch (ConditionTimeoutException late) {
       StringBuilder state = new StringBuilder("Timeout while waiting for " + what);
-      nodes().forEach(node -> state.append("\n" + node + "\n  " + node.placement()));
+      nodes()
+          .forEach(node -> state.append("\n" + node + "\n  " + (isStatic ? "" : node.placement())));
       throw new AssertionError(state.toString(), late);
     }
   }

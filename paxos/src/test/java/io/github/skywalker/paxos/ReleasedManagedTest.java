@@ -8,19 +8,15 @@ import static io.github.skywalker.paxos.ReleasedManagedWriter.PLACEMENT;
 import static io.github.skywalker.paxos.ReleasedManagedWriter.data;
 import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.CatalogRecovery;
 import io.github.skywalker.paxos.backup.ClusterBackup;
@@ -32,19 +28,15 @@ import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,26 +78,16 @@ class ReleasedManagedTest {
   void theClusterHoldsItsCatalogAndEveryValueBeforeAndAfterTheUpgradeIsFinalized(Path release)
       throws Exception {
     Releases.unpack(release, directory);
-    int format = start(directory, NODES).formats().used();
+    start(directory, NODES);
     assertAllHoldThePlacement();
     assertEquals(lines(CONTENT), ReleasedNodes.content(nodes.get(0)));
     assertEveryGroupAcceptsAValue();
-    nodes.forEach(node -> assertEquals(format, node.formats().enabled()));
+    nodes.forEach(node -> assertEquals(Releases.LAST_FORMAT, node.formats().enabled()));
     List<String> changed = ReleasedNodes.content(nodes.get(1));
-    if (format < 4) {
-      assertTheCatalogGetsNoCommandOfFormat4();
-    }
-
-    Shards shards = nodes.get(0).shards("shards");
-    if (format < 7) {
-      Exception refusal =
-          assertThrows(CompletionException.class, shards.create(ReleasedNodes.TYPE, 2, 1)::join);
-      assertTrue(refusal.getMessage().contains("finalize the upgrade"), refusal.getMessage());
-    }
+    nodes.get(0).shards("shards").create(ReleasedNodes.TYPE, 2, 1).get(30, SECONDS);
+    nodes.get(0).control().catalog().deleteGroup("shards").get(30, SECONDS);
 
     assertTrue(nodes.get(0).control().finalizeUpgrade().get(30, SECONDS).isFinalized());
-    shards.create(ReleasedNodes.TYPE, 2, 1).get(30, SECONDS);
-    nodes.get(0).control().catalog().deleteGroup("shards").get(30, SECONDS);
     stopAll();
     start(directory, NODES);
 
@@ -113,40 +95,6 @@ class ReleasedManagedTest {
     assertEquals(changed, ReleasedNodes.content(nodes.get(2)));
     Await.slowly(60, "the reports of the disks").until(() -> reportedDisks() == NODES);
     assertANewGroupGetsAnUnusedId();
-  }
-
-  /** Rule W9. */
-  @Test
-  void aWitnessJoinsOnlyWhenFormat4IsFinalized() throws Exception {
-    Releases.unpack(
-        releases().filter(release -> release.endsWith("0.3.0.zip")).findAny().orElseThrow(),
-        directory);
-    Node full = start(directory, NODES);
-    NodeOptions options =
-        NodeOptions.builder()
-            .witness(true)
-            .dataDirectory(directory.resolve("witness"))
-            .lease(Duration.ofSeconds(1))
-            .segmentBytes(4 << 20)
-            .diskReserveBytes(0)
-            .managed(
-                ManagedOptions.builder()
-                    .address("127.0.0.1:" + FreePorts.find())
-                    .join(addresses.get(0))
-                    .build())
-            .build();
-    HookedWorld world = new HookedWorld();
-    world.places = nodes.stream().map(Node::self).collect(toMap(Member::nodeId, member -> member));
-    Node witness = new PaxosNode(PaxosNode.withNodeId(options, world), world, Probe.NONE);
-    nodes.add(witness);
-
-    Await.slowly(60, "the reason")
-        .until(() -> witness.health().problems().toString(), all -> all.contains("lacks format 4"));
-    assertEquals("", witness.control().catalog().layout().clusterId());
-
-    full.control().finalizeUpgrade().get(30, SECONDS);
-    witness.ready().get(60, SECONDS);
-    assertTrue(witness.control().catalog().layout().isWitness(witness.self().nodeId()));
   }
 
   @ParameterizedTest
@@ -180,7 +128,7 @@ class ReleasedManagedTest {
     assertEquals(recovery.clusterId(), recovered.control().catalog().layout().clusterId());
     assertEquals(lines(CONTENT), ReleasedNodes.content(recovered));
     ClusterBackup.of(recovered).writeTo(directory.resolve("new-backup"));
-    assertEquals(Releases.formatOf(release), recovered.formats().used());
+    assertEquals(Releases.LAST_FORMAT, recovered.formats().used());
     stopAll();
 
     assertEquals(lines(CONTENT), ReleasedNodes.content(restore(directory.resolve("new-backup"))));
@@ -190,13 +138,6 @@ class ReleasedManagedTest {
     return nodes.get(0).control().catalog().layout().nodes().stream()
         .filter(host -> host.volume().isPresent())
         .count();
-  }
-
-  private void assertTheCatalogGetsNoCommandOfFormat4() {
-    CompletableFuture<Void> move = nodes.get(0).control().catalog().moveReplica("any", 1, 2);
-    String refusal = assertThrows(CompletionException.class, move::join).toString();
-    assertTrue(refusal.contains("needs format 4"), refusal);
-    assertEquals(0, reportedDisks());
   }
 
   private void assertAllHoldThePlacement() throws IOException {

@@ -65,7 +65,7 @@ class ReleasedSitesTest {
       journal.addAll(replies(5, 10));
       assertDelivered(sites, EAST, 10, journal);
       assertIterableEquals(journal, sites.journal(WEST, SENDER));
-      assertEquals(Releases.formatOf(release), sites.node(EAST).formats().used());
+      assertEquals(Releases.LAST_FORMAT, sites.node(EAST).formats().used());
 
       assertTrue(get(sites.node(EAST).control().finalizeUpgrade()).isFinalized());
       sites.stop(EAST);
