@@ -17,8 +17,7 @@ import java.util.Set;
  * @param members the members that its node knows
  * @param founderTokens the tokens of the processes that have founded the ensemble, if it was one
  * @param knownNodes the ids of the nodes that its node has ever admitted
- * @param hasNewFile see {@link Identity#hasNewFile}; false for version 0.3.0, which does not show
- *     it
+ * @param hasNewFile see {@link Identity#hasNewFile}
  */
 record Card(
     Phase phase,
@@ -83,7 +82,7 @@ record Card(
           Words.parse(in.readString("members"), Member::parse),
           Set.copyOf(Words.parse(in.readString("founderTokens"), Long::valueOf)),
           Set.copyOf(Words.parse(in.readString("knownNodes"), Integer::valueOf)),
-          in.hasMore() && in.readBool("hasNewFile"));
+          in.readBool("hasNewFile"));
     } catch (IllegalArgumentException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
     }

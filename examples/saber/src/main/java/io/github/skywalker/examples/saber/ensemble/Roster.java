@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * follows changed {@code server.N} lines.
  *
  * <p>Each is an ordinary change of the library, which a majority of the present members chooses. So
- * an outdated card can cause a needless change, but cannot lose a write. Every member tries,
- * because the master may run version 0.2.0; the expected version lets one of them succeed.
+ * an outdated card can cause a needless change, but cannot lose a write. Every member tries, and
+ * the expected version lets one of them succeed.
  *
  * <p>Thread: that of {@link #review}, unless a method says otherwise.
  */

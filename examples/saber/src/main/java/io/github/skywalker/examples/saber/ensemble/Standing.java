@@ -109,7 +109,7 @@ final class Standing {
     }
     return "This server has not replaced its former node "
         + former
-        + " yet. That needs a member with a version after 0.2.0. If the address has changed, the"
+        + " yet. If the address has changed, the"
         + " files of a majority of the members must list the new one. If this server had no former"
         + " node, its myid is wrong.";
   }

@@ -16,12 +16,12 @@ public final class Commands {
   static final int CONNECT = 1;
   static final int BATCH = 2;
   static final int HEARTBEAT = 3;
+
+  /** A list without observers, which only old logs have. */
   static final int ANNOUNCE = 4;
+
   static final int LIST = 5;
   static final int LIMIT = 6;
-
-  /** The format that {@link #list} and {@link #limit} need. Version 0.2.0 cannot execute them. */
-  public static final int LISTS_AND_LIMITS_FORMAT = 3;
 
   /** A connection that has closed or fallen silent, and the time until its session expires. */
   public record LostClient(long session, long connection, int remainingMillis) {}
@@ -95,17 +95,8 @@ public final class Commands {
 
   /**
    * Publishes the list of servers. Members without an entry in {@code addresses} keep their
-   * addresses.
-   */
-  public static byte[] announce(Set<Integer> members, Map<Integer, String> addresses) {
-    Encoder out = new Encoder().putInt(ANNOUNCE);
-    members.forEach(id -> out.putInt(id).putString(addresses.getOrDefault(id, "")));
-    return out.toArray();
-  }
-
-  /**
-   * Like {@link #announce}, and keeps the observers that are listed, except those that leave. A
-   * server in {@code addresses} that is not among the members is an observer.
+   * addresses. The observers that are listed stay, except those that leave. A server in {@code
+   * addresses} that is not among the members is an observer.
    */
   public static byte[] list(
       Set<Integer> members, Map<Integer, String> addresses, Set<Integer> leaving) {

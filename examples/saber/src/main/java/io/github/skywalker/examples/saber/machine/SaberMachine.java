@@ -72,7 +72,7 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     return addresses.endsWith(":observer") || addresses.contains(":observer;");
   }
 
-  /** Whether the announced addresses are those of a witness. Only format 4 has witnesses. */
+  /** Whether the announced addresses are those of a witness. */
   public static boolean isWitness(String addresses) {
     return addresses.endsWith(":witness");
   }
@@ -297,7 +297,7 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     Encoder header = new Encoder().putLong(tree.zxid()).putLong(lastSweep).putInt(servers.size());
     servers.forEach((id, addresses) -> header.putInt(id).putString(addresses));
     sessions.writeTo(header);
-    // Before format 3 there are no limits, and the header is that of version 0.2.0.
+    // A state without limits must have the digest that version 0.2.0 has computed.
     if (!limits.isEmpty()) {
       header.putInt(limits.size());
       limits.forEach((id, bytes) -> header.putInt(id).putLong(bytes));

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.saber.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.saber.config.AccessRules;
 import io.github.skywalker.examples.saber.tree.Acl;
 import java.net.InetAddress;
@@ -31,9 +30,6 @@ final class Authentication {
   private static final int MAX_IDENTITIES = 100;
   private static final int MAX_CREDENTIAL_BYTES = 4096;
 
-  /** The first format in which all servers know the ACL schemes sasl and x509. */
-  private static final int SCHEMES_FORMAT = 3;
-
   private final AccessRules rules;
   private final Id address;
   private final Set<Id> identities = new LinkedHashSet<>(2);
@@ -41,7 +37,6 @@ final class Authentication {
   /** The identities that no auth request has proven, until they are sent to the machine. */
   private final List<Id> unstored = new ArrayList<>();
 
-  private boolean awaitsFormat;
   private boolean isSufficient;
   private @Nullable Id certificate;
   private @Nullable SaslExchange sasl;
@@ -50,12 +45,14 @@ final class Authentication {
     this.rules = rules;
     this.address = new Id("ip", address.getHostAddress());
     isSufficient = rules.requiredSchemes().isEmpty();
-    awaitsFormat = Acl.OPTIONAL_SCHEMES.stream().anyMatch(rules.schemes()::contains);
     add(this.address);
     if (rules.skipsAcls()) {
       unstored.add(Acl.SUPER_USER);
       add(Acl.SUPER_USER);
     }
+    Acl.OPTIONAL_SCHEMES.stream()
+        .filter(rules.schemes()::contains)
+        .forEach(scheme -> unstored.add(Acl.permitFor(scheme)));
   }
 
   private void add(Id identity) {
@@ -140,13 +137,7 @@ final class Authentication {
   }
 
   /** Returns the identities that the machine must store before the next request, once. */
-  List<Id> takeUnstored(Node node) {
-    if (awaitsFormat && node.formats().enabled() >= SCHEMES_FORMAT) {
-      awaitsFormat = false;
-      Acl.OPTIONAL_SCHEMES.stream()
-          .filter(rules.schemes()::contains)
-          .forEach(scheme -> unstored.add(Acl.permitFor(scheme)));
-    }
+  List<Id> takeUnstored() {
     if (unstored.isEmpty()) {
       return List.of();
     }

@@ -269,7 +269,7 @@ final class Client implements LocalClients.Receiver {
   }
 
   private void dispatch(Request request, int batchBytes) {
-    List<Id> unstored = authentication.takeUnstored(server.node());
+    List<Id> unstored = authentication.takeUnstored();
     if (!unstored.isEmpty() && readOnly == null) {
       write(request, Kind.OWN_WRITE, Commands.authenticated(0, unstored), batchBytes);
     }

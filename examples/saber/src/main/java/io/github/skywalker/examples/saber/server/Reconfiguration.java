@@ -115,13 +115,11 @@ final class Reconfiguration {
                 + line.id()
                 + (line.isWitness() ? " is no running witness" : " is a witness"));
       }
-      addresses.put(list.numberOf(node), line.addresses());
-      if (!line.isObserver()) {
-        voters.put(line.id(), node);
-      } else if (list.hasNewFormat()) {
+      addresses.put(Servers.idOf(node), line.addresses());
+      if (line.isObserver()) {
         voters.remove(line.id());
       } else {
-        throw new IllegalArgumentException("observers need a finalized upgrade");
+        voters.put(line.id(), node);
       }
     }
     if (voters.values().stream().allMatch(this::isWitness)) {
@@ -135,7 +133,7 @@ final class Reconfiguration {
   /** The list also knows a witness that has been down since the start of this server. */
   private boolean isWitness(Member node) {
     return server.node().control().isWitness(node.nodeId())
-        || SaberMachine.isWitness(server.machine().servers().getOrDefault(list.numberOf(node), ""));
+        || SaberMachine.isWitness(server.machine().servers().getOrDefault(Servers.idOf(node), ""));
   }
 
   /** Returns the node of a server at the address in its line. A member keeps its node. */

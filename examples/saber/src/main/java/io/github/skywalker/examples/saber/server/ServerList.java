@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.saber.server;
 
 import io.github.skywalker.api.LocalReplica;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.examples.saber.config.ServerLine;
@@ -13,23 +12,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Changes the replicated list of servers, in the format that all servers can execute. */
+/** Changes the replicated list of servers. */
 record ServerList(Node node) {
-
-  boolean hasNewFormat() {
-    return node.formats().enabled() >= Commands.LISTS_AND_LIMITS_FORMAT;
-  }
-
-  /**
-   * Returns the number of a node in the list. Version 0.2.0 lists the members by their node ids.
-   */
-  int numberOf(Member member) {
-    return hasNewFormat() ? Servers.idOf(member) : member.nodeId();
-  }
 
   Set<Integer> members() {
     return LocalReplica.of(node, Shared.GROUP).membership().members().stream()
-        .map(this::numberOf)
+        .map(Servers::idOf)
         .collect(Collectors.toSet());
   }
 
@@ -37,17 +25,13 @@ record ServerList(Node node) {
   Map<Integer, String> unlistedWitnesses(Map<Integer, String> listed) {
     return LocalReplica.of(node, Shared.GROUP).membership().members().stream()
         .filter(member -> node.control().isWitness(member.nodeId()))
-        .filter(member -> !SaberMachine.isWitness(listed.getOrDefault(numberOf(member), "")))
+        .filter(member -> !SaberMachine.isWitness(listed.getOrDefault(Servers.idOf(member), "")))
         .collect(
-            Collectors.toMap(this::numberOf, member -> ServerLine.ofWitness(member).addresses()));
+            Collectors.toMap(Servers::idOf, member -> ServerLine.ofWitness(member).addresses()));
   }
 
   /** Lists the present members, sets some addresses, and removes some observers. */
   CompletableFuture<ProposeResult> publish(Map<Integer, String> addresses, Set<Integer> leaving) {
-    return node.propose(
-        Shared.GROUP,
-        hasNewFormat()
-            ? Commands.list(members(), addresses, leaving)
-            : Commands.announce(members(), addresses));
+    return node.propose(Shared.GROUP, Commands.list(members(), addresses, leaving));
   }
 }

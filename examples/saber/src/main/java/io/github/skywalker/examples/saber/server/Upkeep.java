@@ -94,9 +94,7 @@ final class Upkeep implements AutoCloseable {
   private void publishLimit() throws InterruptedException, ExecutionException {
     int own = settings.self().id();
     Set<Integer> members = list.members();
-    if (list.hasNewFormat()
-        && isMember()
-        && !server.machine().hasLimit(own, settings.maxTreeBytes(), members)) {
+    if (isMember() && !server.machine().hasLimit(own, settings.maxTreeBytes(), members)) {
       node.propose(Shared.GROUP, Commands.limit(own, settings.maxTreeBytes(), members)).get();
     }
   }
@@ -121,11 +119,11 @@ final class Upkeep implements AutoCloseable {
 
   private void publishLine() throws IOException, InterruptedException, ExecutionException {
     Set<Integer> members = list.members();
-    boolean mayPublish = isMember() || (settings.isObserver() && list.hasNewFormat());
+    boolean mayPublish = isMember() || settings.isObserver();
     if (!mayPublish || (settings.isStandalone() && members.size() == 1)) {
       return;
     }
-    int own = list.numberOf(node.self());
+    int own = Servers.idOf(node.self());
     Map<Integer, String> listed = server.machine().servers();
     String line = listed.getOrDefault(own, "");
     if (line.equals(identity.line())) {
@@ -178,7 +176,7 @@ final class Upkeep implements AutoCloseable {
    * Follows a {@code reconfig} of the client address. It opens no port that the file keeps closed.
    */
   private void moveClientPort() throws IOException {
-    String line = server.machine().servers().getOrDefault(list.numberOf(node.self()), "");
+    String line = server.machine().servers().getOrDefault(Servers.idOf(node.self()), "");
     if (!settings.reconfigEnabled()
         || clientAddress.isEmpty()
         || line.isEmpty()

@@ -135,7 +135,7 @@ class ChangePlannerTest {
     assertChanges();
   }
 
-  /** A server that was emptied, or runs version 0.3.0, cannot show that its file is new. */
+  /** A server that was emptied cannot show that its file is new. */
   @Test
   void addingServersNeedsOnlyTheSameListOnAll() throws Exception {
     List<Member> four = nodes(1, 2, 3, 4);

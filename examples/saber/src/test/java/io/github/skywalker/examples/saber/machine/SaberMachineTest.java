@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -279,7 +278,7 @@ class SaberMachineTest {
     write(Op.delete("/gap", -1)); // Moves a child before its parent in the snapshot.
     write(Commands.authenticated(1, List.of(Acl.user("ann:secret".getBytes(UTF_8)))));
     write(Op.create("/t", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT_WITH_TTL, 900));
-    execute(Commands.announce(Set.of(1), Map.of(1, "host:1:2")));
+    execute(new Encoder().putInt(Commands.ANNOUNCE).putInt(1).putString("host:1:2").toArray());
     byte[] digest = digest();
     try (Checkpoint.Snapshot snapshot = machine.capture()) {
       write(Call.set("/a", null));
