@@ -189,13 +189,12 @@ final class RollTest {
     assertEnds(process);
   }
 
-  /** Version 0.7.0 lacks the address, and refuses the name of the API server. */
   @ParameterizedTest
   @ValueSource(ints = {404, 421})
-  void aPodOfTheLastReleaseIsRestartedWithANote(int refusal) throws Exception {
+  void aReadyPodThatRefusesTheQuestionIsNotRestarted(int refusal) throws Exception {
     status = refusal;
     disputes = "This server has no such address.";
-    assertEnds(start());
-    assertTrue(output().contains("cannot tell its disputes"), output());
+    start();
+    assertWaits("--ignore-disputes");
   }
 }

@@ -136,10 +136,7 @@ public final class WorkloadOptions {
         tuning);
   }
 
-  /**
-   * Returns the command line options for a workload. The consistency of reads is left out if it is
-   * the default, because version 0.1.0, which {@code table --other} may start, has no such option.
-   */
+  /** Returns the command line options for a workload. */
   public static List<String> words(Workload work) {
     List<String> words = new ArrayList<>();
     words.add("--groups=" + work.groups());
@@ -153,9 +150,7 @@ public final class WorkloadOptions {
     words.add("--data=" + work.data());
     words.add("--reads=" + work.reads());
     words.add("--rate=" + work.rate());
-    if (work.consistency() != Workload.Consistency.LINEARIZABLE) {
-      words.add("--read-consistency=" + work.consistency());
-    }
+    words.add("--read-consistency=" + work.consistency());
     words.addAll(work.tuning().words());
     return words;
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,27 +67,6 @@ class WorkloadOptionsTest {
     Workload work =
         parse("--mode=processes", "--reads=0.25", "--read-consistency=lease", "--groups=3");
     assertEquals(work, parse(WorkloadOptions.words(work).toArray(String[]::new)));
-  }
-
-  /** The workers of version 0.1.0 refuse other options. */
-  @Test
-  void theOptionsOfAUsualWorkloadAreThoseOfTheFirstRelease() {
-    List<String> names =
-        WorkloadOptions.words(parse()).stream().map(word -> word.split("=", 2)[0]).toList();
-    assertEquals(
-        List.of(
-            "--groups",
-            "--value-bytes",
-            "--window",
-            "--warmup",
-            "--duration",
-            "--mode",
-            "--propose-at",
-            "--storage",
-            "--data",
-            "--reads",
-            "--rate"),
-        names);
   }
 
   @Test
