@@ -15,8 +15,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.RemoteNode;
-import io.github.skywalker.examples.journey.client.Servers;
-import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
@@ -40,8 +38,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a backup has every key or fails, while the keys of version 0.1.0 move to slots. */
 @Tag("extended")
@@ -83,11 +79,10 @@ class BackupDuringReshardTest {
     server.close();
   }
 
-  @ParameterizedTest(name = "the server checks the backup: {0}")
-  @ValueSource(booleans = {true, false})
-  void aBackupFailsIfTheKeysMoveBetweenTwoOfItsGroups(boolean serverChecks) throws Exception {
+  @Test
+  void aBackupFailsIfTheKeysMoveBetweenTwoOfItsGroups() throws Exception {
     ClusterBackup interrupted =
-        ClusterBackup.of(new RemoteNode(serverChecks ? client : withoutChecks()))
+        ClusterBackup.of(new RemoteNode(client))
             .onProgress(
                 progress -> {
                   if (progress.doneGroups() == 1) {
@@ -96,19 +91,17 @@ class BackupDuringReshardTest {
                 });
     assertRefused(assertThrows(IOException.class, () -> interrupted.writeTo(backup)));
 
-    ClusterBackup.of(new RemoteNode(serverChecks ? client : withoutChecks())).writeTo(backup);
+    ClusterBackup.of(new RemoteNode(client)).writeTo(backup);
     assertBackupHasEveryKey();
   }
 
-  @ParameterizedTest(name = "the server checks the backup: {0}")
-  @ValueSource(booleans = {true, false})
-  void aBackupFailsWhileTheKeysMove(boolean serverChecks) throws Exception {
+  @Test
+  void aBackupFailsWhileTheKeysMove() throws Exception {
     isMoveHeld = true;
     Conditions.await("the move", () -> text(call("JOURNEY", "RESHARD")).startsWith("Moving"));
-    Servers.Connection connection = serverChecks ? client : withoutChecks();
     assertRefused(
         assertThrows(
-            IOException.class, () -> ClusterBackup.of(new RemoteNode(connection)).writeTo(backup)));
+            IOException.class, () -> ClusterBackup.of(new RemoteNode(client)).writeTo(backup)));
     assertRefused(
         assertThrows(IOException.class, () -> ClusterBackup.of(server.node()).writeTo(backup)));
   }
@@ -137,32 +130,6 @@ class BackupDuringReshardTest {
   void aBackupBeforeTheMoveHasEveryKey() throws Exception {
     ClusterBackup.of(new RemoteNode(client)).writeTo(backup);
     assertBackupHasEveryKey();
-  }
-
-  /**
-   * Returns a connection that behaves like one to version 0.2.0. That version announces no check,
-   * and does not compare the checkpoints of one backup.
-   */
-  private Servers.Connection withoutChecks() {
-    return new Servers.Connection() {
-      @Override
-      public Answer call(List<byte[]> words, int timeoutMillis) throws IOException {
-        if (!new String(words.get(1), UTF_8).equals("BACKUP")) {
-          return client.call(words, timeoutMillis);
-        }
-        Node node = server.node();
-        if (words.size() == 3) {
-          int group = Integer.parseInt(new String(words.get(2), UTF_8));
-          return new Answer.Count(ClusterBackup.checkpoint(node, group).join());
-        }
-        Fields content = new Fields().with("cluster", node.clusterName());
-        node.groups().forEach(group -> content.with("group", group));
-        return new Answer.Many(List.of(new Answer.Bulk(content.toString().getBytes(UTF_8))));
-      }
-
-      @Override
-      public void close() {}
-    };
   }
 
   private void assertRefused(IOException failure) {

@@ -180,7 +180,6 @@ class ConversionTest {
       Conditions.await(
           "the follower",
           () -> !LocalReplica.of(servers.node(1), 0).cluster().followers().isEmpty());
-      Conditions.await("its format", () -> servers.node(2).formats().enabled() >= 4);
       assertHoldsAllKeys(servers, 2);
 
       servers.join(2);
@@ -272,10 +271,6 @@ class ConversionTest {
       throws Exception {
     for (int id = 1; id <= members; id++) {
       servers.startWithMembers(id, groups);
-    }
-    for (int id = 1; id <= members; id++) {
-      Node node = servers.node(id);
-      Conditions.await("the newest format", () -> node.formats().enabled() >= 4);
     }
     try (RawClient client = servers.connect(1)) {
       Conditions.await("slots", () -> client.call("JOURNEY RESHARD").contains("uses hash slots"));

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.service.net.Addresses;
@@ -26,8 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Takes the operations of the library to the client ports of the servers, as JOURNEY commands. It
- * asks each server itself, so it also works with servers of version 0.2.0. A witness is asked
- * through a server.
+ * asks each server itself. A witness is asked through a server.
  */
 record ClientPortTransport(Servers servers) implements Transport {
 
@@ -111,20 +109,21 @@ record ClientPortTransport(Servers servers) implements Transport {
 
   /**
    * Asks the first server that answers, but not a member that is to be removed. If a connection
-   * breaks, the next server completes the change. A server of version 0.2.0 does not pass a
-   * transfer on to the master, so the next server is asked then too.
+   * breaks, the next server completes the change.
    */
   private Report askFirst(Request request) throws IOException {
     Optional<InetSocketAddress> leaving =
         request.warning().isEmpty()
             ? Optional.empty()
             : request.argument(Parameter.ID).map(Longs::tryParse).flatMap(servers::find);
-    Report last = null;
     IOException unknown = null;
     for (InetSocketAddress address : servers.all()) {
-      if (!leaving.equals(Optional.of(address)) && (last == null || last.has(Status.NOT_MASTER))) {
+      if (!leaving.equals(Optional.of(address))) {
         try {
-          last = ask(address, request).orElse(last);
+          Optional<Report> report = ask(address, request);
+          if (report.isPresent()) {
+            return report.get();
+          }
         } catch (IOException refused) {
           if (!String.valueOf(refused.getMessage()).contains("unknown JOURNEY command")) {
             throw refused;
@@ -133,10 +132,7 @@ record ClientPortTransport(Servers servers) implements Transport {
         }
       }
     }
-    if (last == null) {
-      throw unknown != null ? unknown : noAnswer("No server answers");
-    }
-    return last;
+    throw unknown != null ? unknown : noAnswer("No server answers");
   }
 
   /**

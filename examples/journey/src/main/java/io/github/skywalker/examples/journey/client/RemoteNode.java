@@ -27,13 +27,10 @@ public final class RemoteNode implements BackupSource {
   /** The number of the plan of a managed cluster; null in a static one. */
   private final @Nullable String plan;
 
-  /** Whether keys may move during the backup, and the server does not check that. */
-  private final boolean needsMoveCheck;
-
   /**
    * Asks a server for its cluster and its groups.
    *
-   * @throws IOException if the server does not answer, or is too old for backups
+   * @throws IOException if the server does not answer
    */
   public RemoteNode(Servers.Connection server) throws IOException {
     this.server = server;
@@ -44,10 +41,6 @@ public final class RemoteNode implements BackupSource {
     clusterName = content.get(0).get("cluster").orElse("");
     content.get(0).all("group").forEach(group -> groups.add(Integer.parseInt(group)));
     plan = content.get(0).get(BackupRules.PLAN).orElse(null);
-    needsMoveCheck =
-        content.get(0).get(BackupRules.CHECKS_MOVE).isEmpty()
-            && groups.size() > 1
-            && !distribution().equals("SLOTS");
   }
 
   @Override
@@ -67,24 +60,6 @@ public final class RemoteNode implements BackupSource {
 
   @Override
   public long checkpoint(int group) throws IOException {
-    long instance = takeCheckpoint(group);
-    if (needsMoveCheck && group == groups.last()) {
-      takeCheckpoint(0); // Makes the server catch up in group 0, which begins each move.
-      if (List.of("MOVING", "SLOTS").contains(distribution())) {
-        throw new IOException(BackupRules.KEYS_MOVE);
-      }
-    }
-    return instance;
-  }
-
-  private String distribution() throws IOException {
-    return Answer.lines(call(READ_MILLIS, "MASTER")).stream()
-        .flatMap(line -> line.get("distribution").stream())
-        .findFirst()
-        .orElse("");
-  }
-
-  private long takeCheckpoint(int group) throws IOException {
     Answer answer =
         plan == null
             ? call(CHECKPOINT_MILLIS, "BACKUP", group)

@@ -170,7 +170,7 @@ public final class CommandSpec {
     return !isReadOnly && !name.endsWith("_ro") && !name.equals("script") && !name.equals("pubsub");
   }
 
-  /** Returns whether the command is refused until the upgrade to format 3 is finalized. */
+  /** Returns whether the command is unknown to a script in a value of format 2. */
   public boolean needsFormat3() {
     return needsFormat3;
   }

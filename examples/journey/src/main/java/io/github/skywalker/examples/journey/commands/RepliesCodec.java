@@ -46,7 +46,7 @@ public final class RepliesCodec {
     return replies;
   }
 
-  /** Writes each reply with its marks, as version 0.3.0 does. */
+  /** Writes each reply with its marks, for a group in machine version 0. */
   public static void write(Replies replies, ByteArrayDataOutput out) {
     writeHeader(replies, out);
     for (int i = 0; i < replies.count(); i++) {

@@ -5,7 +5,7 @@ package io.github.skywalker.examples.journey.keyspace;
  * they must be the same on all replicas. The constants are those of the newest format.
  */
 public enum DataLimits {
-  /** The limits of version 0.2.0, which apply until an upgrade is finalized. */
+  /** The limits of version 0.2.0, with which the values in its logs are executed. */
   FORMAT_2(1 << 20, 1 << 20),
   FORMAT_3(DataLimits.VALUE_BYTES, DataLimits.STRING_BYTES);
 

@@ -2,8 +2,8 @@ package io.github.skywalker.examples.journey.keyspace;
 
 /**
  * The versions of the behaviour of commands. A group has one version at each place of its log, and
- * rises when the upgrade is finalized and all its servers have a later one. The ordinal is the
- * number of the version in the library.
+ * rises when all its servers have a later one. The ordinal is the number of the version in the
+ * library.
  */
 public enum MachineVersion {
   /** The behaviour of the releases up to 0.3.0. */
@@ -17,8 +17,8 @@ public enum MachineVersion {
 
   /**
    * Scripts may be larger. A script or transaction that reaches a limit is undone. A group enters
-   * this version with its first {@link ScriptMemory#LIMIT_NOTE}, and not through the library. So it
-   * waits for the finalization, and static groups reach it without a feed.
+   * this version with its first {@link ScriptMemory#LIMIT_NOTE}, and not through the library. So
+   * static groups reach it without a feed.
    */
   V3;
 

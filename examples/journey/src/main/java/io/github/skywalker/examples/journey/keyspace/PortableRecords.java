@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a group as sorted records that are the same on all replicas: a container appears as
- * one record for each element, without ids, pages and indexes. Digests, resharding and the
- * checkpoints of formats 1 and 2 use this form. It is also the layout of the databases of version
- * 0.2.0.
+ * one record for each element, without ids, pages and indexes. Digests and resharding use this
+ * form. It is also the layout of the checkpoints in formats 1 and 2, and of the databases of
+ * version 0.2.0.
  */
 public final class PortableRecords {
   private static final long CACHE_BYTES = 1 << 20;

@@ -21,9 +21,6 @@ public final class ScriptMemory {
   /** With a node id, the note with the offer of a server. */
   public static final String OFFER_NOTE = "script-memory-";
 
-  /** The first format of the library in which all servers know these notes. */
-  public static final int FORMAT = 6;
-
   private ScriptMemory() {}
 
   /** Returns the offer of a server. It fits beside the caches and the other large commands. */

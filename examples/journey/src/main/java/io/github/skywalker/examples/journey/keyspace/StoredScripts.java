@@ -30,9 +30,6 @@ public final class StoredScripts {
    */
   public static final String FROM_NOW_ON = "from-now-on";
 
-  /** The first format of the library in which all servers know {@link #FROM_NOW_ON}. */
-  public static final int FORMAT = 8;
-
   /** The most scripts of EVAL. */
   public static final int MAX_CACHED = 500;
 

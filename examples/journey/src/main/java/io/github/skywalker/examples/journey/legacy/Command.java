@@ -27,15 +27,6 @@ public sealed interface Command {
     static final byte KIND = 1;
 
     @Override
-    public byte[] encode() {
-      byte[] bytes = new byte[2 + Varint.length(key.length) + key.length + value.length];
-      ByteBuffer to = start(KIND, bytes);
-      putBytes(to, key);
-      to.put(value);
-      return bytes;
-    }
-
-    @Override
     public <R> R handle(Handler<R> handler) throws IOException {
       return handler.set(this);
     }
@@ -44,19 +35,6 @@ public sealed interface Command {
   /** Removes keys. Keys that do not exist are ignored. */
   record Delete(List<byte[]> keys) implements Command {
     static final byte KIND = 2;
-
-    @Override
-    public byte[] encode() {
-      int length = 2 + Varint.length(keys.size());
-      for (byte[] key : keys) {
-        length += Varint.length(key.length) + key.length;
-      }
-      byte[] bytes = new byte[length];
-      ByteBuffer to = start(KIND, bytes);
-      Varint.put(to, keys.size());
-      keys.forEach(key -> putBytes(to, key));
-      return bytes;
-    }
 
     @Override
     public <R> R handle(Handler<R> handler) throws IOException {
@@ -77,11 +55,8 @@ public sealed interface Command {
   /** Calls the method of the handler for this kind of command. */
   <R> R handle(Handler<R> handler) throws IOException;
 
-  /** Returns the bytes to propose. */
-  byte[] encode();
-
   /**
-   * Decodes the result of {@link #encode}.
+   * Decodes a value of the log.
    *
    * @throws IllegalArgumentException if this version does not know the command
    */
@@ -109,15 +84,6 @@ public sealed interface Command {
     } catch (BufferUnderflowException incomplete) {
       throw new IllegalArgumentException("The command is incomplete", incomplete);
     }
-  }
-
-  private static ByteBuffer start(byte kind, byte[] bytes) {
-    return ByteBuffer.wrap(bytes).put(FORMAT).put(kind);
-  }
-
-  private static void putBytes(ByteBuffer to, byte[] bytes) {
-    Varint.put(to, bytes.length);
-    to.put(bytes);
   }
 
   private static List<byte[]> takeKeys(ByteBuffer from) {

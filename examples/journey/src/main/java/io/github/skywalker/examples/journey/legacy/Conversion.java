@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the LevelDB database of an earlier version into a {@link Target}. The old database stays
- * until the upgrade is finalized, so that the earlier version can start on it. If that version has
- * run again and is further, or if the copy was interrupted, the next start copies it again.
+ * Copies the LevelDB database of an earlier version into a {@link Target}. If the copy was
+ * interrupted, or the old database is further than the new one, the next start copies it again.
  */
 public final class Conversion {
 
@@ -90,10 +89,7 @@ public final class Conversion {
       requireSpace(RESERVE_BYTES + bytes);
       log.info("Converting the database {} of {} MiB to RocksDB", old, bytes >> 20);
       long keys = target.load(instance, reader);
-      log.info(
-          "Converted the database {}: {} keys. It is deleted when the upgrade is finalized.",
-          old,
-          keys);
+      log.info("Converted the database {}: {} keys", old, keys);
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
     } catch (RuntimeException unreadable) {
@@ -130,20 +126,28 @@ public final class Conversion {
               + (bytes >> 20)
               + " MiB of free disk space, and there are only "
               + (free >> 20)
-              + " MiB. Free some space, or start the earlier version.");
+              + " MiB. Free some space, and start the server again.");
     }
+  }
+
+  /** Whether {@link #deleteOld} has anything to delete. */
+  public boolean hasFiles() {
+    return isNeeded() || Files.exists(renamed()) || Files.exists(rebuildMark());
   }
 
   /** Deletes the old database. It is renamed first, so that no part of it is read later. */
   public void deleteOld() throws IOException {
-    Path deleted = old.resolveSibling(old.getFileName() + ".damaged");
-    delete(deleted);
+    delete(renamed());
     if (isNeeded()) {
-      Files.move(old, deleted);
-      delete(deleted);
+      Files.move(old, renamed());
+      delete(renamed());
       log.info("Deleted the database {} of the earlier version", old);
     }
     Files.deleteIfExists(rebuildMark());
+  }
+
+  private Path renamed() {
+    return old.resolveSibling(old.getFileName() + ".damaged");
   }
 
   private static void delete(Path tree) throws IOException {
@@ -152,7 +156,7 @@ public final class Conversion {
     }
   }
 
-  /** The earlier versions rebuild their database if this file exists. */
+  /** This file marks the old database as damaged. The earlier versions have written it too. */
   private Path rebuildMark() {
     return old.resolveSibling(old.getFileName() + ".rebuild");
   }

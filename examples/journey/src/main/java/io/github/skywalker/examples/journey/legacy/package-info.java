@@ -1,6 +1,6 @@
 /**
- * The commands of versions 0.1.0 and 0.2.0, and the conversion of their LevelDB databases. Code for
- * these versions that needs the private state of another package is in that package.
+ * The readers of the commands, checkpoints and LevelDB databases of versions 0.1.0 and 0.2.0. Code
+ * for their data that needs the private state of another package is in that package.
  */
 @NullMarked
 package io.github.skywalker.examples.journey.legacy;

@@ -33,9 +33,6 @@ final class ConversionStart {
 
   private static final Logger log = LoggerFactory.getLogger(ConversionStart.class);
 
-  /** The first format of the library in which all servers know {@link SlotSteps#convert}. */
-  private static final int FORMAT = 4;
-
   private static final int JOIN_ADDRESSES = 3;
   private static final long SHORT_REPLAY_INSTANCES = 500;
   private static final long PAUSE_MILLIS = 50;
@@ -59,10 +56,6 @@ final class ConversionStart {
         databases.size() <= SlotPlan.MAX_GROUPS,
         "it has more than " + SlotPlan.MAX_GROUPS + " groups",
         "copy its keys to a new cluster with \"journey import\"");
-    require(
-        node.formats().enabled() >= FORMAT,
-        "its upgrade is not finalized",
-        "run \"journey shell finalize-upgrade\" when all servers have this version");
     for (int group = 0; group < databases.size(); group++) {
       int id = group;
       repeat(id, () -> LocalReplica.of(node, id).readBarrier(ReadConsistency.LINEARIZABLE));

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
-import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.BlockedCommand;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
@@ -52,8 +51,7 @@ final class DataDispatcher {
     if (groups.isLoading()) {
       return refuse(Store.LOADING);
     }
-    String refusal =
-        groups.usesFormat1() ? Format1Commands.refusal(spec, call) : groups.refusal(spec);
+    String refusal = groups.refusal(spec);
     if (refusal != null) {
       return refuse(refusal);
     }
@@ -108,7 +106,7 @@ final class DataDispatcher {
           group, access.prepare(group, spec, call, client.usesResp3(), client.isReadOnly()));
       return true;
     }
-    return !groups.usesFormat1() && proposeRead(group, spec, call);
+    return proposeRead(group, spec, call);
   }
 
   /**

@@ -18,7 +18,6 @@ import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
-import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.util.List;
@@ -185,7 +184,7 @@ final class Dispatcher {
 
   /** A cluster client asks each server for its own subscribers, and adds the numbers. */
   private boolean countsClusterWide() {
-    return services.registry.isEnabled()
+    return !services.groups.isLoading()
         && (transaction.isOpen() || !(services.groups.wantsRedirect() || client.isMonitor()));
   }
 
@@ -205,9 +204,6 @@ final class Dispatcher {
     if (groups.isStarting() && mayWait && !WHILE_STARTING.contains(name)) {
       pipeline.runAlone(() -> groups.started().thenApply(started -> Reply.NONE));
       return false;
-    }
-    if (!groups.hasFormat3() && !Limits.fitsFormat2(call)) {
-      return refuse(ErrorMessages.tooLongBeforeUpgrade("command", Limits.FORMAT_2_REQUEST_BYTES));
     }
     if (services.pause.mode() != ClientPause.Mode.NONE && mayWait && isPaused(entry, call)) {
       return false; // The end of the pause wakes the connection.

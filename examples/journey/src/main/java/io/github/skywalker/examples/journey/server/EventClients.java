@@ -49,11 +49,6 @@ record EventClients(Services services) implements Audience, CommandReport.Receiv
   }
 
   @Override
-  public int receivers(byte[] channel, boolean isSharded) {
-    return services.subscriptions.receivers(channel, isSharded);
-  }
-
-  @Override
   public boolean tracks(long client) {
     ClientActivity own = wants(EventTopic.CHANGED_KEYS) ? services.callers.get(client) : null;
     return own != null && own.tracker().tracksReads();

@@ -241,6 +241,9 @@ public final class Server implements AutoCloseable {
       closer.register(node::close);
       databases.forEach(database -> closer.register(database::beginStop));
       new ConversionStart(node, databases).run(join.join());
+      for (int id = 0; id < databases.size(); id++) {
+        files.deleteOldIfReplaced(id, databases.get(id));
+      }
     }
   }
 

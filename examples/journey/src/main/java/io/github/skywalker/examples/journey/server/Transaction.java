@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.examples.journey.commands.CommandSpec;
-import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
@@ -10,7 +9,6 @@ import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.tracking.Tracker;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
-import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -37,8 +35,6 @@ final class Transaction {
 
   /** The room for the steps of a proposal, without its format, its connection and its marks. */
   private static final int MAX_BYTES = Limits.PROPOSAL_BYTES - 16;
-
-  private static final int FORMAT_2_BYTES = Limits.FORMAT_2_PROPOSAL_BYTES - 16;
 
   /** The bytes that a watched key needs in a proposal besides its name. */
   private static final int WATCH_BYTES = 11;
@@ -147,23 +143,16 @@ final class Transaction {
 
   /** Returns the reason why a command cannot be added; otherwise null. */
   private @Nullable String refusal(Request.Call call, int bytes, List<byte[]> ownKeys) {
-    if (services.groups.usesFormat1()) {
-      return format1Error();
+    if (services.groups.isLoading()) {
+      return Store.LOADING;
     }
     if (heldBytes() + bytes > MAX_BYTES || words + call.size() > Limits.REQUEST_WORDS) {
       return TOO_LONG;
-    }
-    if (!services.groups.hasFormat3() && heldBytes() + bytes > FORMAT_2_BYTES) {
-      return ErrorMessages.tooLongBeforeUpgrade("transaction", FORMAT_2_BYTES);
     }
     if (!services.router.areTogether(ownKeys)) {
       return services.router.crossSlot();
     }
     return ownKeys.isEmpty() ? null : services.router.redirection(ownKeys.get(0));
-  }
-
-  private String format1Error() {
-    return services.groups.isLoading() ? Store.LOADING : Format1Commands.NOT_FINALIZED;
   }
 
   private int groupOf(List<byte[]> together) {
@@ -274,8 +263,8 @@ final class Transaction {
       pipeline.refuse("EXECABORT Transaction discarded because of previous errors.");
     } else if (!services.router.areTogether(keys)) {
       pipeline.refuse(services.router.crossSlot());
-    } else if (services.groups.usesFormat1()) {
-      pipeline.refuse(format1Error());
+    } else if (services.groups.isLoading()) {
+      pipeline.refuse(Store.LOADING);
     } else if (hasFailedWatch) {
       pipeline.answer(ReplyWriter::noArray, 0);
     } else if (!pipeline.admitsWrite(groupOf(keys), heldBytes())) {

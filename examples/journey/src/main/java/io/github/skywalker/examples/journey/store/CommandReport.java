@@ -20,8 +20,8 @@ public final class CommandReport {
   public static final long TRACKED = Long.MIN_VALUE;
 
   /**
-   * A mark of an id in a proposal, since format 4: the server holds a replica, which passes the
-   * statistics to the client directly. So no replica writes a report.
+   * A mark of an id in a proposal: the server holds a replica, which passes the statistics to the
+   * client directly. So no replica writes a report.
    */
   public static final long DIRECT = 1L << 62;
 

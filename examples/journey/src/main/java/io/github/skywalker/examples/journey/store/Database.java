@@ -10,7 +10,6 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
@@ -21,6 +20,7 @@ import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.keyspace.Watches;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
+import io.github.skywalker.examples.journey.legacy.OldCheckpoint;
 import io.github.skywalker.machine.rocksdb.DamageException;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import java.io.IOException;
@@ -41,10 +41,8 @@ import org.jspecify.annotations.Nullable;
  * instances in memory before it writes them. After a crash it is at an earlier instance, and the
  * library executes the log from there.
  *
- * <p>{@link #usesTime} is false, because the library would otherwise refuse GET, SET and DEL until
- * an upgrade is finalized. After the finalization, executions carry a time regardless of this
- * method. No wake-ups are needed either, because {@link Store} proposes the removal of expired
- * keys.
+ * <p>{@link #usesTime} is false, because executions carry a time regardless of this method. No
+ * wake-ups are needed, because {@link Upkeep} proposes the removal of expired keys.
  *
  * <p>Thread: any. Reads and executions take the same lock.
  */
@@ -364,6 +362,15 @@ public final class Database implements StateMachine, AutoCloseable {
     change(this::store);
   }
 
+  /** Writes all changes to files, and waits until they are durable. */
+  void flushAndWait() throws IOException {
+    change(
+        () -> {
+          commit();
+          disk().flush();
+        });
+  }
+
   private void store() {
     commit();
     disk().startFlush();
@@ -397,9 +404,7 @@ public final class Database implements StateMachine, AutoCloseable {
             return query(
                 () -> {
                   store();
-                  return keys.limits() == DataLimits.FORMAT_2
-                      ? portableSnapshot()
-                      : disk().capture();
+                  return disk().capture();
                 });
           }
 
@@ -411,7 +416,7 @@ public final class Database implements StateMachine, AutoCloseable {
                     records = recordsOf(disk().restore(directory));
                     continueAt(instance);
                   } else {
-                    load(instance, to -> PortableSnapshot.read(directory, to));
+                    load(instance, to -> OldCheckpoint.read(directory, to));
                   }
                 });
           }
@@ -420,13 +425,12 @@ public final class Database implements StateMachine, AutoCloseable {
 
   @Override
   public Optional<StateDigest> stateDigest() throws IOException {
-    return Optional.of(query(this::portableSnapshot));
+    return Optional.of(query(this::digest));
   }
 
-  private PortableSnapshot portableSnapshot() {
+  private PortableDigest digest() {
     commit();
-    return new PortableSnapshot(
-        disk(), group, groups, keys.distribution() == Distribution.FORMAT_1);
+    return new PortableDigest(disk(), group, groups, keys.distribution() == Distribution.FORMAT_1);
   }
 
   /**

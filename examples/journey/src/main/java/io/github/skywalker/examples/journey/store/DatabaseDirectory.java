@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.legacy.Conversion;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
@@ -35,7 +36,7 @@ public final class DatabaseDirectory {
     Database database = Database.open(directory.resolve("group-" + group), group, groups);
     try {
       if (conversion(group).isNeeded()) {
-        Files.write(directory.resolve(CONVERTED), new byte[0]);
+        DataPaths.write(directory.resolve(CONVERTED), new byte[0]);
         convert(conversion(group), LevelDbReader.bestEngine(libraries), database);
       }
       return database;
@@ -86,11 +87,21 @@ public final class DatabaseDirectory {
     RocksEngine.delete(directory.resolve("group-" + id));
   }
 
-  /** Deletes the databases of earlier versions. The upgrade must be finalized. */
-  void deleteOldDatabases() throws IOException {
-    for (int group = 0; group < groups; group++) {
-      conversion(group).deleteOld();
+  /**
+   * Deletes the database of an earlier version, once the new one has executed a value in format 3
+   * and is durable. The earlier versions have no such value, so the new database is then beyond the
+   * old one, also if it had to be rebuilt from the log.
+   *
+   * @return whether the new database has reached format 3
+   */
+  public boolean deleteOldIfReplaced(int group, Database replacement) throws IOException {
+    Conversion conversion = conversion(group);
+    boolean isReplaced = replacement.summary().limits() != DataLimits.FORMAT_2;
+    if (isReplaced && conversion.hasFiles()) {
+      replacement.flushAndWait();
+      conversion.deleteOld();
     }
+    return isReplaced;
   }
 
   private Conversion conversion(int group) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManagedReplica implements QueryMachine, CloseableMachine {
 
-  /** The first version in which a group emits its events. Release 0.3.0 has version 0. */
+  /** The first version in which a group emits its events. */
   public static final int FEED_VERSION = 2;
 
   /** The time is longer than an election and the timeout of a question together. */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * <p>The value has one byte for the format, and then its steps. A step has one byte for its kind,
- * the number of its words, and each word after its length. Numbers are varints. Format 3 has more
- * kinds of steps. The first value in format 3 switches its group to the {@link DataLimits} and the
- * checkpoints of that format.
+ * the number of its words, and each word after its length. Numbers are varints. Old logs have
+ * values in format 2, with fewer kinds of steps. The first value in format 3 switches its group to
+ * the {@link DataLimits} of that format.
  */
 public final class Proposal {
 
@@ -80,7 +80,7 @@ public final class Proposal {
    * Like {@link #from(long)}.
    *
    * @param isClusterMode whether the server acts as a node of Redis Cluster even with one group, so
-   *     that commands and scripts must stay in database 0. That needs format 3.
+   *     that commands and scripts must stay in database 0.
    */
   public Proposal from(long id, boolean isClusterMode) {
     boolean continues = id == connection && id != ANONYMOUS;
@@ -121,11 +121,11 @@ public final class Proposal {
   }
 
   /**
-   * Like {@link #addAll}, for a transaction. In format 3, the limit of the data applies to its
-   * commands as a whole.
+   * Like {@link #addAll}, for a transaction. The limit of the data applies to its commands as a
+   * whole.
    */
-  public Proposal addTransaction(Proposal other, boolean hasFormat3) {
-    return hasFormat3 ? step(TRANSACTION).addAll(other).step(TRANSACTION) : addAll(other);
+  public Proposal addTransaction(Proposal other) {
+    return step(TRANSACTION).addAll(other).step(TRANSACTION);
   }
 
   Proposal step(byte kind, byte[]... words) {
@@ -162,11 +162,9 @@ public final class Proposal {
     return 1 + steps.size();
   }
 
-  /**
-   * Returns the bytes to propose, in format 2. The output of their execution is a {@code Replies}.
-   */
+  /** Returns the bytes to propose. The output of their execution is a {@code Replies}. */
   public byte[] encode() {
-    ByteBuffer to = ByteBuffer.allocate(size()).put(FORMAT_2);
+    ByteBuffer to = ByteBuffer.allocate(size()).put(FORMAT_3);
     steps.copy(0, steps.size(), to::put);
     return to.array();
   }
@@ -177,13 +175,6 @@ public final class Proposal {
     count = 0;
     connection = ANONYMOUS;
     database = 0;
-  }
-
-  /** Changes the result of {@link #encode} to format 3. Leaves a {@code Command} as it is. */
-  static void raiseFormat(byte[] value) {
-    if (value[0] == FORMAT_2) {
-      value[0] = FORMAT_3;
-    }
   }
 
   /**

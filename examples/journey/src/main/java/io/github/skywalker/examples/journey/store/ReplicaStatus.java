@@ -8,7 +8,6 @@ import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Usage;
-import java.io.ByteArrayInputStream;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -79,18 +78,14 @@ public record ReplicaStatus(
   }
 
   public static ReplicaStatus decode(GroupFeed.Answer answer) {
-    ByteArrayInputStream rest = new ByteArrayInputStream(answer.value());
-    ByteArrayDataInput in = ByteStreams.newDataInput(rest);
+    ByteArrayDataInput in = ByteStreams.newDataInput(answer.value());
     long instance = in.readLong();
     GroupFacts facts = GroupFacts.read(in);
     SlotState slots = Encoding.readState(in);
     GroupEvents events = GroupEvents.read(in);
-    boolean hasEnded = rest.available() == 0; // The answer of release 0.3.0 ends here.
-    long position = hasEnded ? events.upTo() : in.readLong();
-    long lastMessage = hasEnded ? position : in.readLong();
-    if (rest.available() > 0) { // The answer of release 0.6.0 ends before.
-      facts = facts.with(new Usage.Scripts(in.readLong(), in.readLong()));
-    }
+    long position = in.readLong();
+    long lastMessage = in.readLong();
+    facts = facts.with(new Usage.Scripts(in.readLong(), in.readLong()));
     return new ReplicaStatus(
         instance, facts, slots, events, position, lastMessage, answer.position());
   }

@@ -85,7 +85,6 @@ public final class RoutedProposal {
     int size = 1 + parts.stream().mapToInt(part -> OVERHEAD_BYTES - 1 + part.value().length).sum();
     ByteBuffer to = ByteBuffer.allocate(size).put(FORMAT);
     for (Part part : parts) {
-      Proposal.raiseFormat(part.value());
       to.putShort((short) part.scope()).putLong(part.fence());
       to.putInt(part.value().length).put(part.value());
     }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
-import io.github.skywalker.api.Formats;
 import io.github.skywalker.examples.journey.commands.MoveRunner;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
@@ -109,11 +108,6 @@ public final class SessionUpdate {
     this.runner = runner;
     this.server = server;
     this.token = token;
-  }
-
-  /** Returns whether all servers know these values. They do after the upgrade is finalized. */
-  public static boolean isEnabled(Formats formats) {
-    return formats.enabled() >= 4;
   }
 
   /** Returns the value that marks a session as suspected. */

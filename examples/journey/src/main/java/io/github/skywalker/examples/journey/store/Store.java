@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -30,7 +29,7 @@ public final class Store implements AutoCloseable {
 
   /** The error for a command while {@link #isLoading}. */
   public static final String LOADING =
-      "TRYAGAIN this server is still loading its data, or waits for a majority of a new cluster";
+      "TRYAGAIN this server is still loading its data, or waits for a majority of its cluster";
 
   /** The beginning of the result of {@link #reshard} once the cluster uses slots. */
   public static final String RESHARDED = "The cluster uses hash slots";
@@ -49,12 +48,14 @@ public final class Store implements AutoCloseable {
   private final Coordinator coordinator;
 
   private final Upkeep upkeep;
-  private boolean hasDeletedOldDatabases;
+
+  /** Thread: that of the upkeep. */
+  private boolean hasOnlyNewDatabases;
+
   private volatile CompletableFuture<Void> started = new CompletableFuture<>();
 
   /**
-   * The progress of the start: 0 at first, 1 once group 0 has a master, 2 once the upgrade is
-   * finalized. Guarded by {@code this}.
+   * The progress of the start: 0 at first, 1 once group 0 has a master. Guarded by {@code this}.
    */
   private int stage = -1;
 
@@ -62,18 +63,12 @@ public final class Store implements AutoCloseable {
     @Override
     public void proceed(List<CompletableFuture<Boolean>> results)
         throws ExecutionException, InterruptedException, IOException {
-      if (distribution() == Distribution.FORMAT_1
-          && hasFormat2()
-          && LocalReplica.of(node, 0).isMaster()) {
+      if (isLoading() && LocalReplica.of(node, 0).isMaster()) {
         coordinator.upgrade();
       }
       if (distribution() == Distribution.MOVING && LocalReplica.of(node, 0).isMaster()) {
         coordinator.move();
         log.info("{}", progress());
-      }
-      if (!hasDeletedOldDatabases && node.formats().enabled() >= 3) {
-        hasDeletedOldDatabases = true;
-        directory.deleteOldDatabases();
       }
       for (int group = 0; group < databases.size(); group++) {
         Keyspace.Summary summary = databases.get(group).summary();
@@ -85,24 +80,19 @@ public final class Store implements AutoCloseable {
         }
         if (summary.limits() == DataLimits.FORMAT_2
             && summary.distribution() != Distribution.FORMAT_1
-            && hasFormat3()
             && LocalReplica.of(node, group).isMaster()) {
-          // Any value switches the group to format 3, so that reads and checkpoints use it too.
+          // Any value switches the group to format 3, so that reads have its limits too.
           results.add(
               upkeep.propose(group, Maintenance.of(Maintenance.EXPIRE)).thenApply(after -> false));
         }
       }
+      deleteOldDatabases();
     }
 
     @Override
     public boolean endRound() {
       checkStarted();
       return isStarting();
-    }
-
-    @Override
-    public boolean hasFormat3() {
-      return Store.this.hasFormat3();
     }
   }
 
@@ -143,16 +133,18 @@ public final class Store implements AutoCloseable {
 
   /** Returns whether {@link #started} is incomplete. */
   public boolean isStarting() {
-    if (distribution() == Distribution.FORMAT_1) {
+    if (isLoading()) {
       checkStarted();
     }
     return !started.isDone();
   }
 
-  /** Returns whether this server is in format 1 only because it has not caught up yet. */
+  /**
+   * Returns whether this server is still in format 1, in which a new group and one of version 0.1.0
+   * begin. The master of group 0 ends that format as soon as all groups have a majority.
+   */
   public boolean isLoading() {
-    return distribution() == Distribution.FORMAT_1
-        && (awaitsSlots() || (!hasExecuted() && !node.ready().isDone()));
+    return distribution() == Distribution.FORMAT_1;
   }
 
   private OptionalLong scriptBytes() {
@@ -165,14 +157,20 @@ public final class Store implements AutoCloseable {
                 .filter(id -> !control.isWitness(id))));
   }
 
-  private boolean hasExecuted() {
-    return databases.stream().anyMatch(database -> database.executedUpTo() > 0);
+  private void deleteOldDatabases() throws IOException {
+    if (!hasOnlyNewDatabases) {
+      boolean areAllReplaced = true;
+      for (int group = 0; group < databases.size(); group++) {
+        areAllReplaced &= directory.deleteOldIfReplaced(group, databases.get(group));
+      }
+      hasOnlyNewDatabases = areAllReplaced;
+    }
   }
 
   /**
    * Completes when the distribution of the cluster is known, or after a few seconds. Commands wait
    * for it, because a new cluster switches to slots only if it has no key. The timeout restarts
-   * when group 0 gets its first master, and when an upgrade is finalized.
+   * when group 0 gets its first master.
    */
   public CompletableFuture<Void> started() {
     return started;
@@ -180,40 +178,11 @@ public final class Store implements AutoCloseable {
 
   /** Begins the move to hash slots if necessary, and returns a sentence on its progress. */
   public CompletableFuture<String> reshard() {
-    if (!hasFormat2()) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException(
-              "the upgrade is not finalized; run \"journey shell finalize-upgrade\" first"));
-    }
-    if (distribution() == Distribution.FORMAT_1
-        || databases.stream().anyMatch(database -> database.summary().isConverting())) {
+    if (isLoading() || databases.stream().anyMatch(database -> database.summary().isConverting())) {
       return CompletableFuture.completedFuture(
           String.format(Locale.ROOT, "Indexing the keys: %,d are done", keyCount()));
     }
     return upkeep.propose(0, Maintenance.of(Maintenance.BEGIN_MOVE)).thenApply(first -> progress());
-  }
-
-  /** Returns whether all servers understand format 3, so that its limits apply. */
-  public boolean hasFormat3() {
-    return databases.get(0).summary().limits() != DataLimits.FORMAT_2
-        || node.formats().enabled() >= 3;
-  }
-
-  /** Changes an encoded proposal to the newest format that all servers understand. */
-  public void raiseFormat(byte[] value) {
-    if (hasFormat3()) {
-      Proposal.raiseFormat(value);
-    }
-  }
-
-  /** Returns whether the cluster leaves format 1 without a command of the operator. */
-  private boolean awaitsSlots() {
-    Formats formats = node.formats();
-    return formats.enabled() >= 2;
-  }
-
-  private boolean hasFormat2() {
-    return node.formats().enabled() >= 2;
   }
 
   private String progress() {
@@ -231,7 +200,7 @@ public final class Store implements AutoCloseable {
   private synchronized void checkStarted() {
     boolean isKnown =
         switch (distribution()) {
-          case FORMAT_1 -> hasExecuted() && !awaitsSlots();
+          case FORMAT_1 -> false;
           case MOVING -> keyCount() > 0;
           case CHECKSUM, SLOTS -> true;
         };
@@ -239,7 +208,7 @@ public final class Store implements AutoCloseable {
       started.complete(null);
       return;
     }
-    int reached = hasFormat2() ? 2 : LocalReplica.of(node, 0).master().isPresent() ? 1 : 0;
+    int reached = LocalReplica.of(node, 0).master().isPresent() ? 1 : 0;
     if (reached > stage) {
       stage = reached;
       CompletableFuture<Void> earlier = started;

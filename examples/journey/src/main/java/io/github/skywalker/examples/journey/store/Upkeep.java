@@ -64,10 +64,6 @@ public final class Upkeep implements AutoCloseable {
     default boolean endRound() {
       return false;
     }
-
-    default boolean hasFormat3() {
-      return true;
-    }
   }
 
   private final Node node;
@@ -185,10 +181,8 @@ public final class Upkeep implements AutoCloseable {
   private boolean work() throws ExecutionException, InterruptedException, IOException {
     List<CompletableFuture<Boolean>> results = new ArrayList<>();
     upgrades.proceed(results);
-    OptionalLong offered =
-        node.formats().enabled() >= ScriptMemory.FORMAT ? scriptBytes.get() : OptionalLong.empty();
+    OptionalLong offered = scriptBytes.get();
     String limit = offered.isPresent() ? Long.toString(offered.getAsLong()) : null;
-    boolean boundsScripts = node.formats().enabled() >= StoredScripts.FORMAT;
     boolean hasMore = false;
     for (Map.Entry<Integer, Database> each : hosted.entrySet()) {
       int group = each.getKey();
@@ -208,8 +202,7 @@ public final class Upkeep implements AutoCloseable {
         byte[] note = Maintenance.note(ScriptMemory.LIMIT_NOTE, limit);
         results.add(propose(group, note).thenApply(after -> false));
       }
-      if (boundsScripts
-          && summary.limits() != DataLimits.FORMAT_2
+      if (summary.limits() != DataLimits.FORMAT_2
           && !summary.notes().containsKey(StoredScripts.NOTE)
           && database.isUsable()
           && leads.test(group)) {
@@ -255,9 +248,6 @@ public final class Upkeep implements AutoCloseable {
     if (closed) {
       answer.cancel(false);
       return answer;
-    }
-    if (upgrades.hasFormat3()) {
-      Proposal.raiseFormat(value);
     }
     node.propose(
         group,

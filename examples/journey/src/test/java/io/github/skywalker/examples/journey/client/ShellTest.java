@@ -191,8 +191,7 @@ class ShellTest {
   }
 
   @Test
-  void transferMasterPassesAnOldServerThatIsNotMasterAndPrintsTheReasonOfARefusal() {
-    fake.next(lines("group=0 status=NOT_MASTER detail=\"\""));
+  void transferMasterPrintsTheNewMasterOrTheReasonOfARefusal() {
     fake.next(lines("group=0 status=OK detail=\"\""));
     assertEquals(0, shell.execute(List.of("move-master", "0", "3")));
     assertOutput("node 3 takes over group 0\n");
@@ -200,9 +199,7 @@ class ShellTest {
     fake.next(lines("group=0 status=INVALID_NODE detail=\"node 9 is not a member of the group\""));
     assertEquals(1, shell.execute(List.of("transfer-master", "0", "9")));
     assertTrue(lines(err).contains("node 9 is not a member of the group"), lines(err));
-    assertEquals(
-        List.of("1 JOURNEY TRANSFER 0 3", "2 JOURNEY TRANSFER 0 3", "1 JOURNEY TRANSFER 0 9"),
-        fake.log);
+    assertEquals(List.of("1 JOURNEY TRANSFER 0 3", "1 JOURNEY TRANSFER 0 9"), fake.log);
   }
 
   @Test

@@ -33,6 +33,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Maintenance;
+import io.github.skywalker.examples.journey.store.OldValues;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +55,6 @@ import java.util.concurrent.CompletableFuture;
 public final class FakeNode implements Node {
 
   private final Member self;
-  private final boolean isFinalized;
   private final SortedMap<Integer, StateMachine> machines = new TreeMap<>();
   private final SortedMap<Integer, Long> instances = new TreeMap<>();
   private final Queue<ProposeResult> refusals = new ArrayDeque<>();
@@ -65,9 +65,8 @@ public final class FakeNode implements Node {
   private int started;
   private boolean closed;
 
-  private FakeNode(NodeOptions options, boolean isFinalized, byte[] first) {
+  private FakeNode(NodeOptions options, byte[] first) {
     this.self = options.self();
-    this.isFinalized = isFinalized;
     for (GroupOptions group : options.groups()) {
       open(group.id(), group.machines().get(0));
       if (instances.get(group.id()) == 0) {
@@ -78,20 +77,19 @@ public final class FakeNode implements Node {
 
   /** Starts a node whose groups use hash slots. */
   public static FakeNode start(NodeOptions options) {
-    byte[] first = Maintenance.found();
-    first[0] = 3; // The format.
-    return new FakeNode(options, true, first);
+    return new FakeNode(options, Maintenance.found());
   }
 
-  /** Starts a node of a finalized cluster, which has not received the state of its groups yet. */
+  /** Starts a node that has not received the state of its groups yet. */
   static FakeNode startLoading(NodeOptions options) {
-    FakeNode node = new FakeNode(options, true, new Command.Delete(List.of()).encode());
+    FakeNode node = new FakeNode(options, OldValues.encode(new Command.Delete(List.of())));
     node.leads = false;
     return node;
   }
 
-  static FakeNode startInFormat1(NodeOptions options) {
-    return new FakeNode(options, false, new Command.Delete(List.of()).encode());
+  /** Starts a node whose groups assign keys by checksums. Any proposal ends format 1. */
+  static FakeNode startWithoutSlots(NodeOptions options) {
+    return new FakeNode(options, Maintenance.note("first", ""));
   }
 
   void setRoom(boolean present) {
@@ -100,7 +98,7 @@ public final class FakeNode implements Node {
 
   @Override
   public Formats formats() {
-    return new Formats(isFinalized ? 4 : 1, 4, isFinalized);
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -46,9 +46,9 @@ final class FakeServer implements AutoCloseable {
     return new FakeServer(directory, options, FakeNode::start);
   }
 
-  /** Starts a server whose upgrade from version 0.1.0 is not finalized. */
-  static FakeServer startInFormat1(Path directory) throws IOException {
-    return new FakeServer(directory, ClientOptions.DEFAULT, FakeNode::startInFormat1);
+  /** Starts a server whose keys are not in hash slots, so that it reports no cluster mode. */
+  static FakeServer startWithoutSlots(Path directory) throws IOException {
+    return new FakeServer(directory, ClientOptions.DEFAULT, FakeNode::startWithoutSlots);
   }
 
   static FakeServer startLoading(Path directory) throws IOException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.server.wire.RequestParser;
+import io.github.skywalker.examples.journey.store.OldValues;
 import io.github.skywalker.util.Mutator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -47,8 +48,8 @@ class MutatedRequestsTest {
   void aCommandIsReadOrRefused() throws Exception {
     new Mutator(
             2,
-            new Command.Set(new byte[] {1, 2}, new byte[300]).encode(),
-            new Command.Delete(java.util.List.of(new byte[] {1}, new byte[200])).encode())
+            OldValues.encode(new Command.Set(new byte[] {1, 2}, new byte[300])),
+            OldValues.encode(new Command.Delete(java.util.List.of(new byte[] {1}, new byte[200]))))
         .check(IllegalArgumentException.class, input -> Command.decode(ByteBuffer.wrap(input)));
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Status;
-import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -241,22 +240,6 @@ class PipelineTest {
     node.refuseNext(Status.TIMEOUT);
     client.send("DEL a b\r\n");
     client.expectStartOfLine("-UNKNOWN group");
-  }
-
-  @Test
-  void newCommandsAreRefusedUntilTheUpgradeIsFinalized() throws IOException {
-    try (FakeServer old = FakeServer.startInFormat1(directory.resolve("old"))) {
-      RawClient own = old.connect();
-      for (String command :
-          List.of("INCR a", "SET a 1 EX 5", "PUBLISH a b", "FLUSHALL", "WATCH a", "BLPOP a 0")) {
-        assertEquals("-" + Format1Commands.NOT_FINALIZED, own.call(command));
-      }
-      assertEquals("+OK", own.call("MULTI"));
-      assertEquals("-" + Format1Commands.NOT_FINALIZED, own.call("EXEC"));
-      assertEquals(0, old.node().started());
-      own.send("SET a 1\r\nGET a\r\nSET b 1\r\nSET c 1\r\nDEL a b c d\r\n");
-      own.expect("+OK\r\n$1\r\n1\r\n+OK\r\n+OK\r\n:3\r\n");
-    }
   }
 
   @Test

@@ -29,7 +29,7 @@ class RedisRepliesTest {
   @BeforeEach
   void open() throws IOException {
     server =
-        FakeServer.startInFormat1(directory); // Without cluster mode, like the recorded server.
+        FakeServer.startWithoutSlots(directory); // Without cluster mode, like the recorded server.
     client = server.connect();
   }
 

@@ -84,7 +84,7 @@ class AbsentClientTest {
         .from(connection)
         .add(Replica.words(commands.get()), resp3)
         .add(inScript(commands.get()), resp3)
-        .addTransaction(queued, true);
+        .addTransaction(queued);
   }
 
   static Stream<Supplier<String[]>> generators() {

@@ -24,7 +24,7 @@ class CommandTest {
     Arrays.fill(key, (byte) 7);
     Command.Set set = new Command.Set(key, "value".getBytes(UTF_8));
 
-    Command.Set read = (Command.Set) Command.decode(ByteBuffer.wrap(set.encode()));
+    Command.Set read = (Command.Set) Command.decode(ByteBuffer.wrap(OldValues.encode(set)));
 
     assertArrayEquals(key, read.key());
     assertArrayEquals(set.value(), read.value());
@@ -34,7 +34,8 @@ class CommandTest {
   void anEncodedDeleteIsDecoded() {
     Command.Delete delete = new Command.Delete(List.of("a".getBytes(UTF_8), new byte[0]));
 
-    Command.Delete read = (Command.Delete) Command.decode(ByteBuffer.wrap(delete.encode()));
+    Command.Delete read =
+        (Command.Delete) Command.decode(ByteBuffer.wrap(OldValues.encode(delete)));
 
     assertEquals(2, read.keys().size());
     assertArrayEquals("a".getBytes(UTF_8), read.keys().get(0));
@@ -45,14 +46,15 @@ class CommandTest {
   void theFormatOfCommandsHasNotChanged() {
     assertArrayEquals(
         new byte[] {1, 1, 1, 'k', 'v'},
-        new Command.Set(new byte[] {'k'}, new byte[] {'v'}).encode());
+        OldValues.encode(new Command.Set(new byte[] {'k'}, new byte[] {'v'})));
     assertArrayEquals(
-        new byte[] {1, 2, 1, 1, 'k'}, new Command.Delete(List.of(new byte[] {'k'})).encode());
+        new byte[] {1, 2, 1, 1, 'k'},
+        OldValues.encode(new Command.Delete(List.of(new byte[] {'k'}))));
   }
 
   @Test
   void anIncompleteCommandIsRefused() {
-    byte[] whole = new Command.Delete(List.of("abc".getBytes(UTF_8))).encode();
+    byte[] whole = OldValues.encode(new Command.Delete(List.of("abc".getBytes(UTF_8))));
     for (int length = 0; length < whole.length; length++) {
       ByteBuffer cut = ByteBuffer.wrap(whole, 0, length);
       assertThrows(IllegalArgumentException.class, () -> Command.decode(cut));

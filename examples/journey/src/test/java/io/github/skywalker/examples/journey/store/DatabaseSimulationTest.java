@@ -45,10 +45,8 @@ class DatabaseSimulationTest {
           new Proposal()
               .add(Replica.words(new CommandGenerator(random.nextLong()).next()), false)
               .encode();
-      if (random.nextInt(100) == 0) {
-        Proposal.raiseFormat(value); // So that the checkpoints have all formats.
-      }
-      return value;
+      // The checkpoints must have states in all formats.
+      return random.nextInt(100) == 0 ? value : OldValues.inFormat2(value);
     }
 
     byte[] key = ("key " + random.nextInt(50)).getBytes(UTF_8);
@@ -56,6 +54,6 @@ class DatabaseSimulationTest {
         random.nextInt(4) == 0
             ? new Command.Delete(List.of(key, "key 1".getBytes(UTF_8)))
             : new Command.Set(key, new byte[random.nextInt(1000)]);
-    return command.encode();
+    return OldValues.encode(command);
   }
 }

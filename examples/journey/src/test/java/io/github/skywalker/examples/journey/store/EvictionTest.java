@@ -92,10 +92,10 @@ class EvictionTest {
         (Replies)
             replica.execute(
                 new Proposal()
-                    .addTransaction(sets, true)
-                    .addTransaction(growing, true)
+                    .addTransaction(sets)
+                    .addTransaction(growing)
                     .add(Replica.words("set", "d", "v"), false)
-                    .addTransaction(shrinking, true)
+                    .addTransaction(shrinking)
                     .encode());
 
     assertEquals("+OK\r\n+OK\r\n-" + CommandRunner.FULL + "\r\n:1\r\n", replies.toString());
@@ -284,7 +284,7 @@ class EvictionTest {
     Proposal set = new Proposal().add(Replica.words("set", "a", "v"), false);
 
     assertEquals(CommandRunner.DISK_FULL, replica.run("set new v"));
-    Replies replies = (Replies) replica.execute(new Proposal().addTransaction(set, true).encode());
+    Replies replies = (Replies) replica.execute(new Proposal().addTransaction(set).encode());
     assertTrue(replies.isDiscarded(0));
     assertEquals(CommandRunner.DISK_FULL, replies.causeOfDiscard(0));
     assertEquals("1", replica.run("del k0"));

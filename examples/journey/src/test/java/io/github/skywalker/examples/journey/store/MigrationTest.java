@@ -62,11 +62,7 @@ class MigrationTest {
     return new Coordinator(
         replicas.stream().map(replica -> replica.database).toList(),
         (group, value) -> {
-          int limit =
-              replicas.get(group).usesFormat3
-                  ? Limits.PROPOSAL_BYTES
-                  : Limits.FORMAT_2_PROPOSAL_BYTES;
-          assertTrue(value.length <= limit, "proposes " + value.length);
+          assertTrue(value.length <= Limits.PROPOSAL_BYTES, "proposes " + value.length);
           proposed.add(() -> replicas.get(group).execute(value));
           proposed.get(random.nextInt(proposed.size())).run();
           boolean fails = random.nextInt(100) < failurePercent;
@@ -87,7 +83,7 @@ class MigrationTest {
 
   @Test
   void aSingleKeyInAnyGroupKeepsTheOldRule() throws Exception {
-    replicas.get(2).execute(DatabaseTest.set("k", "v").encode());
+    replicas.get(2).execute(OldValues.encode(DatabaseTest.set("k", "v")));
     coordinator(0).upgrade();
     assertEquals(Distribution.CHECKSUM, rule());
   }
@@ -96,7 +92,7 @@ class MigrationTest {
   void commandsWorkWhileTheOldKeysAreConverted() throws IOException {
     try (Replica replica = new Replica(directory.resolve("single"), Replica.LARGE_CACHE)) {
       for (int i = 10; i < 50; i++) {
-        replica.execute(DatabaseTest.set("k" + i, "v".repeat(100_000)).encode());
+        replica.execute(OldValues.encode(DatabaseTest.set("k" + i, "v".repeat(100_000))));
       }
       assertEquals(Store.LOADING, replica.read(true, "strlen", "k49"));
       assertEquals("100001", replica.run("append k49 x"));
@@ -137,7 +133,7 @@ class MigrationTest {
   void reshardingKeepsEveryKeyThroughFailuresAndRepeatedSteps() throws Exception {
     String large = "v".repeat(20_000);
     for (int i = 0; i < 100; i++) {
-      owner("s" + i).execute(DatabaseTest.set("s" + i, large + i).encode());
+      owner("s" + i).execute(OldValues.encode(DatabaseTest.set("s" + i, large + i)));
     }
     coordinator(0).upgrade();
     for (int i = 0; i < 100; i++) {

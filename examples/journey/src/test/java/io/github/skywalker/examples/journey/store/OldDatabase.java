@@ -1,8 +1,11 @@
 package io.github.skywalker.examples.journey.store;
 
-import io.github.skywalker.api.Checkpoint;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
+import io.github.skywalker.examples.journey.legacy.OldCheckpoint;
+import io.github.skywalker.examples.service.files.CheckpointFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,8 +22,11 @@ final class OldDatabase {
 
   /** Writes the state of a replica in format 2 to two new directories. */
   static void write(Replica source, Path checkpoint, Path levelDb) throws IOException {
-    try (Checkpoint.Snapshot snapshot = source.database.checkpoint().orElseThrow().capture()) {
-      snapshot.writeTo(Files.createDirectories(checkpoint));
+    Path entries = Files.createDirectories(checkpoint.resolve("format-2"));
+    try (PortableDigest state = (PortableDigest) source.database.stateDigest().orElseThrow();
+        CheckpointFile.Writer out = new CheckpointFile.Writer(entries)) {
+      state.visit((key, value) -> assertDoesNotThrow(() -> out.put(key, value)));
+      out.end();
     }
     Options options = new Options().compressionType(CompressionType.NONE);
     try (DB db =
@@ -30,7 +36,7 @@ final class OldDatabase {
       applied.putLong(source.database.executedUpTo()).putLong(batch).putLong(batch);
       put(db, new byte[] {'a'}, applied.array());
       put(db, ByteBuffer.allocate(9).put((byte) 'l').putLong(batch).array(), new byte[0]);
-      PortableSnapshot.read(checkpoint, row -> put(db, row.key(), row.value()));
+      OldCheckpoint.read(checkpoint, row -> put(db, row.key(), row.value()));
     }
   }
 

@@ -164,11 +164,12 @@ class ReleasedDatabaseTest {
             });
     for (int i = 0; i < 20; i++) {
       int group = Distribution.FORMAT_1.groupOf(Bytes.of("k" + i), 2);
-      byte[] value = DatabaseTest.set("k" + i, "v".repeat(100_000)).encode();
+      byte[] value = OldValues.encode(DatabaseTest.set("k" + i, "v".repeat(100_000)));
       old.get(group).execute(value, time);
       new AnyVersion.Adapter(present.get(group)).execute(value, time);
     }
     coordinator.upgrade();
+    format = 3;
     CommandGenerator generator = new CommandGenerator(SEED, true);
     for (int i = 0; i < 2000; i++) {
       assertSameReply(
@@ -188,8 +189,8 @@ class ReleasedDatabaseTest {
   private void assertSameReply(AnyVersion old, AnyVersion present, boolean resp3, String... words)
       throws Exception {
     byte[] value = new Proposal().add(Replica.words(words), resp3).encode();
-    if (format == 3) {
-      Proposal.raiseFormat(value);
+    if (format == 2) {
+      value = OldValues.inFormat2(value);
     }
     time++;
     assertEquals(

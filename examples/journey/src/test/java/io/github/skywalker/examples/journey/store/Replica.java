@@ -68,16 +68,13 @@ final class Replica implements AutoCloseable {
   }
 
   Object execute(byte[] value) {
-    if (usesFormat3) {
-      Proposal.raiseFormat(value);
-    }
     try {
       return database.execute(
           new Execution(
               group,
               database.executedUpTo() + 1,
               1,
-              ByteBuffer.wrap(value).asReadOnlyBuffer(),
+              ByteBuffer.wrap(usesFormat3 ? value : OldValues.inFormat2(value)).asReadOnlyBuffer(),
               Instant.ofEpochMilli(time),
               usesFormat3 ? version.number() : 0,
               isDiskFull,

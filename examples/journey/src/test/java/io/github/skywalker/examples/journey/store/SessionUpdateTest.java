@@ -235,8 +235,7 @@ class SessionUpdateTest {
             .add(Replica.words("rpush", "a", "x"), false)
             .add(Replica.words("del", "a"), false);
     assertEquals(
-        ":1\r\n:1\r\n",
-        replica.execute(new Proposal().addTransaction(steps, true).encode()).toString());
+        ":1\r\n:1\r\n", replica.execute(new Proposal().addTransaction(steps).encode()).toString());
     replica.call("eval", "redis.call('rpush','a','x') redis.call('set','a','text')", "0");
     assertEquals("WAITING", first.send(Action.FETCH, 1));
 

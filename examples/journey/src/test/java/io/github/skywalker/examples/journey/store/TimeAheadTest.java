@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.reflect.Reflection;
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.LocalReplica;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeCallback;
@@ -70,7 +69,6 @@ class TimeAheadTest {
             new Class<?>[] {Node.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "formats" -> new Formats(3, 3, true);
                   case "control" ->
                       Reflection.newProxy(ClusterControl.class, (control, call, group) -> leading);
                   case "propose" -> {

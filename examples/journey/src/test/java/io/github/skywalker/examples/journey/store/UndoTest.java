@@ -108,8 +108,7 @@ class UndoTest {
     open(Replica.LARGE_CACHE);
     assertTrue(
         replica.call("eval", WRITE + "redis.call('lpop', 'n')", "0").startsWith("WRONGTYPE"));
-    replica.execute(
-        new Proposal().addTransaction(commands("incr n", "lpop n", "incr n"), true).encode());
+    replica.execute(new Proposal().addTransaction(commands("incr n", "lpop n", "incr n")).encode());
     assertEquals("3", replica.run("get n"));
     assertEquals(List.of("n", "m", "n", "n"), messages);
   }
@@ -119,8 +118,7 @@ class UndoTest {
     open(Replica.LARGE_CACHE);
     replica.version = MachineVersion.V2;
     replica.call("eval", WRITE + EXCEED, "0");
-    replica.execute(
-        new Proposal().addTransaction(commands("incr n", "get " + LONG_KEY), true).encode());
+    replica.execute(new Proposal().addTransaction(commands("incr n", "get " + LONG_KEY)).encode());
     assertEquals("2", replica.run("get n"));
   }
 
@@ -133,8 +131,8 @@ class UndoTest {
         (Replies)
             replica.execute(
                 commands("incr n")
-                    .addTransaction(failing, true)
-                    .addTransaction(commands("incr n"), true)
+                    .addTransaction(failing)
+                    .addTransaction(commands("incr n"))
                     .encode());
 
     assertTrue(replies.isDiscarded(1));
@@ -237,7 +235,7 @@ class UndoTest {
       }
       messages.clear();
       replica.execute(
-          new Proposal().addTransaction(undone.addAll(commands("get " + LONG_KEY)), true).encode());
+          new Proposal().addTransaction(undone.addAll(commands("get " + LONG_KEY))).encode());
       control.run("ping");
       assertEquals(List.of(), messages);
       if (round % 20 == 0) {

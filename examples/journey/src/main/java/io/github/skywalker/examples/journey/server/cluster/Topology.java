@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.server.cluster;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
@@ -64,9 +63,8 @@ public final class Topology {
     } else if ((placement.announcesDefaultPort() && !hasAnnounced(node.self()))
         || announcedPort(node.self()) != ownPort) {
       announce(PORT_NOTE, Integer.toString(ownPort));
-    } else if (node.formats().enabled() >= ScriptMemory.FORMAT
-        && ScriptMemory.read(notes(), ScriptMemory.OFFER_NOTE + node.self().nodeId())
-            != MemoryBudget.SCRIPT_BYTES) {
+    } else if (ScriptMemory.read(notes(), ScriptMemory.OFFER_NOTE + node.self().nodeId())
+        != MemoryBudget.SCRIPT_BYTES) {
       announce(ScriptMemory.OFFER_NOTE, Long.toString(MemoryBudget.SCRIPT_BYTES));
     }
   }
@@ -74,16 +72,17 @@ public final class Topology {
   private void announce(String prefix, String value) {
     if (groups.hasSlots() && !isAnnouncing.getAndSet(true)) {
       var unused =
-          note(prefix + node.self().nodeId(), value, ProposeOptions.DEFAULT)
+          note(prefix + node.self().nodeId(), value)
               .whenComplete((result, failure) -> isAnnouncing.set(false));
     }
   }
 
   /** Proposes a text for {@link #notes}. */
-  public CompletableFuture<ProposeResult> note(String name, String value, ProposeOptions options) {
+  public CompletableFuture<ProposeResult> note(String name, String value) {
     OptionalInt first = placement.id(0);
-    return first.isPresent()
-        ? node.propose(first.getAsInt(), Maintenance.note(name, value), options)
+    // A note would end format 1 in group 0 before the other groups.
+    return first.isPresent() && !groups.isLoading()
+        ? node.propose(first.getAsInt(), Maintenance.note(name, value))
         : CompletableFuture.completedFuture(
             ProposeResult.of(Status.UNAVAILABLE, "group 0 is not known yet"));
   }

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.CommandSink;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
@@ -59,13 +58,8 @@ final class ProposalBatcher implements CommandSink {
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
-  /** Adds a command. While the group uses format 1, it must be a plain SET or a DEL. */
   @Override
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    if (groups.usesFormat1()) {
-      addAlone(Format1Commands.encode(call), 1, receiver);
-      return;
-    }
     begin(connection, 1, call.bytes(), receiver);
     open.in(call.database()).add(call.words(), resp3);
   }
@@ -74,22 +68,15 @@ final class ProposalBatcher implements CommandSink {
   @Override
   public void addAll(long connection, Proposal commands, Consumer<Outcome> receiver) {
     begin(connection, commands.count(), commands.size(), receiver);
-    open.addTransaction(commands, groups.store().hasFormat3());
+    open.addTransaction(commands);
   }
 
   @Override
   public void addWatching(long connection, Proposal commands, Consumer<Outcome> receiver) {
     Proposal alone =
-        new Proposal()
-            .from(connection, isClusterMode())
-            .addTransaction(commands, groups.store().hasFormat3());
-    addAlone(alone.encode(), commands.count(), receiver);
-  }
-
-  /** Adds a proposal that cannot be combined with other commands. */
-  private void addAlone(byte[] value, int commands, Consumer<Outcome> receiver) {
-    seal();
-    complete.add(new Batch(value, List.of(new Receiver(0, commands, receiver))));
+        new Proposal().from(connection, groups.wantsRedirect()).addTransaction(commands);
+    seal(); // A watched key that has changed aborts the whole proposal.
+    complete.add(new Batch(alone.encode(), List.of(new Receiver(0, commands.count(), receiver))));
     trigger.added();
   }
 
@@ -97,13 +84,9 @@ final class ProposalBatcher implements CommandSink {
     if (open.size() + bytes > BATCH_BYTES) {
       seal();
     }
-    open.from(connection, isClusterMode());
+    open.from(connection, groups.wantsRedirect());
     receivers.add(new Receiver(open.count(), commands, receiver));
     trigger.added();
-  }
-
-  private boolean isClusterMode() {
-    return groups.wantsRedirect() && groups.store().hasFormat3();
   }
 
   private void seal() {
@@ -137,7 +120,6 @@ final class ProposalBatcher implements CommandSink {
         && undecidedBytes < MAX_UNDECIDED_BYTES
         && patience.hasRoom()) {
       Batch batch = complete.remove();
-      groups.store().raiseFormat(batch.value());
       undecided++;
       undecidedBytes += batch.value().length;
       patience.propose(batch.value(), result -> decided(batch, result));

@@ -120,7 +120,7 @@ final class StaticAccess extends GroupAccess {
 
   @Override
   protected int partOf(byte[] key) {
-    return groups.store().groupOf(key);
+    return groups.groupOf(key);
   }
 
   @Override

@@ -51,10 +51,6 @@ public final class StaticGroups extends Groups {
     return databases.get(group);
   }
 
-  Store store() {
-    return store;
-  }
-
   Availability availability() {
     return availability;
   }
@@ -72,11 +68,6 @@ public final class StaticGroups extends Groups {
   @Override
   public int groupOf(byte[] key) {
     return store.groupOf(key);
-  }
-
-  @Override
-  public boolean hasFormat3() {
-    return store.hasFormat3();
   }
 
   @Override

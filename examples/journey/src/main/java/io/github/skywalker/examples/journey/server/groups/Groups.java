@@ -52,9 +52,6 @@ public abstract class Groups implements AutoCloseable {
   /** Returns the group of a key. */
   public abstract int groupOf(byte[] key);
 
-  /** Whether all servers understand format 3, so that its limits apply. */
-  public abstract boolean hasFormat3();
-
   /** Whether {@link #started} is incomplete. */
   public abstract boolean isStarting();
 
@@ -140,38 +137,19 @@ public abstract class Groups implements AutoCloseable {
 
   /** Returns the error for a command that the cluster cannot execute at present; otherwise null. */
   public @Nullable String refusal(CommandSpec spec) {
-    if (!spec.needsFormat3()) {
-      return null;
-    }
     return switch (spec.name()) {
       case "move", "swapdb" -> refusalOfDatabases(Ascii.toUpperCase(spec.name()));
-      default -> refusalOfFormat3(Ascii.toUpperCase(spec.name()));
+      default -> null;
     };
   }
 
   /** Returns the error for a command that uses a database other than 0; null if it may. */
   public @Nullable String refusalOfDatabases(String command) {
-    return isSharded()
-        ? "ERR " + command + " is not allowed in cluster mode"
-        : refusalOfFormat3(command);
-  }
-
-  private @Nullable String refusalOfFormat3(String command) {
-    return hasFormat3()
-        ? null
-        : "ERR "
-            + command
-            + " works only after the upgrade is finalized; when all servers run this"
-            + " version, run \"journey shell finalize-upgrade\"";
+    return isSharded() ? "ERR " + command + " is not allowed in cluster mode" : null;
   }
 
   /** Whether the server tells clients that it is in cluster mode. */
   public boolean reportsCluster() {
     return (isSharded() || wasConverted) && hasSlots();
-  }
-
-  /** Whether the logs must stay readable for version 0.1.0. */
-  public boolean usesFormat1() {
-    return distribution() == Distribution.FORMAT_1;
   }
 }

@@ -42,7 +42,7 @@ public sealed interface Outcome {
     }
   }
 
-  /** A single reply for the whole proposal: an error, or the result of a command in format 1. */
+  /** An error for the whole proposal. */
   record Single(EncodedReply only) implements Outcome {
     @Override
     public int bytes() {
@@ -71,12 +71,6 @@ public sealed interface Outcome {
     }
     if (result.output() instanceof Replies replies) {
       return of(replies, first, count);
-    }
-    if (result.output() instanceof Long removed) {
-      return new Single(EncodedReply.of(Reply.number(removed)));
-    }
-    if (result.output() instanceof String text) {
-      return new Single(EncodedReply.of(Reply.simple(text)));
     }
     return error(
         "UNKNOWN "

@@ -37,9 +37,6 @@ public interface Audience extends KeyChanges.Receiver {
    */
   void rolledBack();
 
-  /** Returns the number of subscribers on this server that receive a message on a channel. */
-  int receivers(byte[] channel, boolean isSharded);
-
   /** Returns {@link CommandReport#serverOf} for the clients of this server. */
   long server();
 

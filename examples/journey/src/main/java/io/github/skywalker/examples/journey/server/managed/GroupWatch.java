@@ -43,7 +43,7 @@ final class GroupWatch {
   private final TopicFollower readyKeys;
   private final TopicFollower changes;
   private final List<TopicFollower> followers;
-  private final UpgradePolling polling;
+  private final EventPolling polling;
   private volatile GroupFacts facts = GroupFacts.NONE;
   private volatile @Nullable SlotState state;
   private volatile boolean isUrgent = true;
@@ -78,7 +78,7 @@ final class GroupWatch {
     this.audience = audience;
     this.onSlotChange = onSlotChange;
     this.delivery = new EventDelivery(audience, publish);
-    this.polling = new UpgradePolling(node, id, delivery, this::question);
+    this.polling = new EventPolling(node, id, delivery, this::question);
     this.messages = new TopicFollower(feed, EventTopic.MESSAGES, delivery);
     this.changes = new TopicFollower(feed, EventTopic.CHANGED_KEYS, delivery);
     this.readyKeys = new TopicFollower(feed, EventTopic.READY_KEYS, delivery);

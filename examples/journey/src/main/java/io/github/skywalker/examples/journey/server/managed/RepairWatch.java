@@ -97,11 +97,6 @@ final class RepairWatch {
 
   private void take(SlotRepair.Step step, int id)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!Resharder.lacksOldServers(cluster.node())) {
-      throw new IllegalStateException(
-          "a recovered group has forgotten a move of slots. The repair needs"
-              + " \"journey shell finalize-upgrade\".");
-    }
     proposer.change(id, step.value());
     if (!step.effect().equals(lastEffect)) {
       lastEffect = step.effect();

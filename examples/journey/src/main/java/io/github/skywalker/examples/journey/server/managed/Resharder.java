@@ -6,7 +6,6 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Slots;
@@ -54,9 +53,6 @@ public final class Resharder {
 
   private static final long PAUSE_MILLIS = 50;
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  /** The first format of the library that servers of version 0.3.0 lack. */
-  private static final int FORMAT_WITHOUT_OLD_SERVERS = 4;
 
   /** A group is deleted this long after its end, when no server sends commands to it any more. */
   private static final long DELETION_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -190,14 +186,8 @@ public final class Resharder {
     }
   }
 
-  /** Whether the groups may get steps that servers of version 0.3.0 cannot execute. */
-  static boolean lacksOldServers(Node node) {
-    return node.formats().enabled() >= FORMAT_WITHOUT_OLD_SERVERS;
-  }
-
-  /** With servers of version 0.3.0, group 0 begins with all slots, and gives them away. */
   private byte[] foundingStep() {
-    return foundingGroups > 1 && lacksOldServers(cluster.node())
+    return foundingGroups > 1
         ? SlotSteps.plan(0, SlotPlan.first(foundingGroups, foundingReplicas))
         : SlotSteps.found(foundingGroups, foundingReplicas);
   }

@@ -80,7 +80,7 @@ final class TopicFollower implements FeedListener {
   }
 
   private void subscribe() {
-    // UpgradePolling delivers the events of the commands before the feed.
+    // EventPolling delivers the events of the commands before the feed.
     FeedPosition first = position.number() == 0 ? FeedPosition.BEFORE_EVENTS : position;
     FeedSubscription added = feed.after(first).withPrefix(topic.prefix()).listen(this);
     phase = Phase.FOLLOWING;

@@ -65,8 +65,6 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
           new DefaultThreadFactory("client-registry", true),
           new ThreadPoolExecutor.DiscardPolicy());
 
-  private volatile boolean isEnabled;
-
   /* Thread: that of this object. */
 
   /** The sessions by the ids of their groups. */
@@ -98,14 +96,6 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
             logging(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Whether the groups count the subscribers. They do after the upgrade is finalized. */
-  public boolean isEnabled() {
-    if (!isEnabled && SessionUpdate.isEnabled(node.formats()) && !groups.usesFormat1()) {
-      isEnabled = true;
-    }
-    return isEnabled;
-  }
-
   /** Called after the number of subscribers of a topic has changed. */
   public void changed(Topic topic) {
     submit(
@@ -120,7 +110,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
    * never fails, because a client that subscribes again after a failure does not expect an error.
    */
   public CompletableFuture<Void> settled() {
-    if (!isEnabled()) {
+    if (groups.isLoading()) {
       return completedFuture(null);
     }
     CompletableFuture<Void> reached = new CompletableFuture<>();
@@ -132,7 +122,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   public @Nullable Registration prepare(Request.Call move, Stay stay) {
     OptionalInt group = placement.groupOf(Slots.of(move.words()[1]));
     OptionalInt id = group.isEmpty() ? group : placement.id(group.getAsInt());
-    return isEnabled() && groups.hasSlots() && id.isPresent()
+    return groups.hasSlots() && id.isPresent()
         ? new RegisteredMove(id.getAsInt(), lastTicket.incrementAndGet(), move, stay)
         : null;
   }
@@ -217,7 +207,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
 
   private void flush() {
     isFlushDue = false;
-    if (isEnabled()) {
+    if (!groups.isLoading()) {
       findGroups();
       sessions.values().forEach(GroupSession::flush);
       completeGoals();
@@ -225,7 +215,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   }
 
   private void tick() {
-    if (!isEnabled()) {
+    if (groups.isLoading()) {
       return;
     }
     // A session from before the start of this server must be replaced.

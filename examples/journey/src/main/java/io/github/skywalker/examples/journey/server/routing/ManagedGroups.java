@@ -74,11 +74,6 @@ public final class ManagedGroups extends Groups {
   }
 
   @Override
-  public boolean hasFormat3() {
-    return true;
-  }
-
-  @Override
   public boolean isStarting() {
     return !cluster.started().isDone();
   }

@@ -12,7 +12,6 @@ import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
-import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
@@ -97,9 +96,7 @@ final class RoutedBatcher {
   private void beginPart(int scope, long fence) {
     openScope = scope;
     openFence = fence;
-    boolean isDirect =
-        cluster.memberReplica(id) != null && SessionUpdate.isEnabled(cluster.node().formats());
-    openMark = isDirect ? CommandReport.DIRECT : 0;
+    openMark = cluster.memberReplica(id) != null ? CommandReport.DIRECT : 0;
   }
 
   private void append(Receiver receiver) {

@@ -70,7 +70,7 @@ sealed interface RoutedCommand {
 
     @Override
     public Proposal addTo(Proposal proposal) {
-      return proposal.addTransaction(steps, true);
+      return proposal.addTransaction(steps);
     }
 
     @Override

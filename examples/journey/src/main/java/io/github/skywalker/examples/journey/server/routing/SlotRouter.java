@@ -6,11 +6,9 @@ import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
-import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
-import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
@@ -89,9 +87,6 @@ final class SlotRouter implements CommandSink {
         new PriorityQueue<>(1, Comparator.comparingLong(each -> each.number));
     private SlotMap map = cluster.map();
 
-    /** Fixed while commands are on their way, like {@link #map}. */
-    private boolean checksVersions = hasFormat4();
-
     private int running;
     private int runningWithKeys;
     private boolean hasReturned;
@@ -137,7 +132,6 @@ final class SlotRouter implements CommandSink {
     void proceed() {
       if (running == 0) {
         map = cluster.map();
-        checksVersions = hasFormat4();
         hasReturned = false;
       }
       while (!hasReturned && !waiting.isEmpty() && start(waiting.element())) {
@@ -160,7 +154,7 @@ final class SlotRouter implements CommandSink {
         return refuse(next, NOT_SERVED);
       }
       boolean needsNoScope =
-          map.isUndivided() && versionOf(map.serverOf(SlotScope.ALL)) != SlotMap.MOVING;
+          map.isUndivided() && map.restingVersion(map.serverOf(SlotScope.ALL)) != SlotMap.MOVING;
       int scope = needsNoScope ? SlotScope.ALL : next.command.scope();
       int group = map.serverOf(scope);
       if (group == SlotMap.NO_GROUP) {
@@ -174,7 +168,7 @@ final class SlotRouter implements CommandSink {
       running++;
       runningWithKeys += next.holdsKeys ? 1 : 0;
       RoutedBatcher batcher = batcher(map.id(group));
-      long version = versionOf(group);
+      long version = map.restingVersion(group);
       if (version == SlotMap.MOVING) {
         batcher.addAlone(scope, map.fence(group), next);
       } else if (next.command.canShare(map)) {
@@ -183,10 +177,6 @@ final class SlotRouter implements CommandSink {
         batcher.addAlone(SlotScope.UNCHANGED, version, next);
       }
       return true;
-    }
-
-    private long versionOf(int group) {
-      return checksVersions ? map.restingVersion(group) : SlotMap.MOVING;
     }
 
     private boolean refuse(Pending next, String error) {
@@ -203,7 +193,6 @@ final class SlotRouter implements CommandSink {
   private final IntObjectMap<RoutedBatcher> batchers = new IntObjectHashMap<>();
   private Set<Lane> stalled = new LinkedHashSet<>();
   private long commands;
-  private boolean hasFormat4;
 
   SlotRouter(GroupDirectory cluster, EventExecutor loop, Stay stay, boolean isClusterMode) {
     this.isClusterMode = isClusterMode;
@@ -212,20 +201,9 @@ final class SlotRouter implements CommandSink {
     this.stay = stay;
   }
 
-  private boolean hasFormat4() {
-    hasFormat4 = hasFormat4 || SessionUpdate.isEnabled(cluster.node().formats());
-    return hasFormat4;
-  }
-
   @Override
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    String name = !hasFormat4() && call.size() == 3 ? call.keyword(0) : "";
-    add(
-        connection,
-        new RoutedCommand.Single(marked(connection), call, resp3),
-        name.equals("publish") || name.equals("spublish")
-            ? outcome -> receiver.accept(counted(call, name.equals("spublish"), outcome))
-            : receiver);
+    add(connection, new RoutedCommand.Single(marked(connection), call, resp3), receiver);
   }
 
   /** Whether a command was refused because it needs all slots in one group. */
@@ -236,17 +214,6 @@ final class SlotRouter implements CommandSink {
   /** Returns the id of a connection for a proposal. */
   private long marked(long connection) {
     return cluster.audience().tracks(connection) ? connection | CommandReport.TRACKED : connection;
-  }
-
-  /**
-   * Replaces the reply to PUBLISH, because the group knows no subscribers before the finalization.
-   */
-  private Outcome counted(Request.Call call, boolean isSharded, Outcome outcome) {
-    return outcome.reply(0).isError()
-        ? outcome
-        : new Outcome.Single(
-            EncodedReply.of(
-                Reply.number(cluster.audience().receivers(call.words()[1], isSharded))));
   }
 
   @Override

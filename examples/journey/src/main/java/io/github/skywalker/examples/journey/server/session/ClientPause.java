@@ -5,9 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import com.google.common.math.LongMath;
-import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import java.util.ArrayList;
@@ -46,10 +44,6 @@ public final class ClientPause {
 
   /** How long the servers may take to confirm a pause. */
   private static final long PATIENCE_MILLIS = 15_000;
-
-  /** Servers of earlier releases would ignore the notes. */
-  private static final ProposeOptions PROPOSAL =
-      ProposeOptions.DEFAULT.withRequiredVersion(MachineVersion.V1.number());
 
   /** A pause, with its end in milliseconds since 1970. */
   private record Pause(String id, Mode mode, long end) {
@@ -196,7 +190,7 @@ public final class ClientPause {
 
   private CompletableFuture<Void> note(String name, String value) {
     return topology
-        .note(name, value, PROPOSAL)
+        .note(name, value)
         .thenAccept(
             result -> {
               if (result.status() != Status.OK) {

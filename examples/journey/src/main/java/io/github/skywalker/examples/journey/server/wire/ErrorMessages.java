@@ -16,18 +16,6 @@ public final class ErrorMessages {
 
   private ErrorMessages() {}
 
-  /** The error for a command or transaction that exceeds the limits of version 0.2.0. */
-  public static String tooLongBeforeUpgrade(String noun, int bytes) {
-    return "ERR the "
-        + noun
-        + " may have at most "
-        + bytes
-        + " bytes and "
-        + Limits.FORMAT_2_REQUEST_WORDS
-        + " words until the upgrade is finalized; when all servers run this version, run \"journey"
-        + " shell finalize-upgrade\"";
-  }
-
   public static String wrongArity(String name) {
     return "ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command";
   }

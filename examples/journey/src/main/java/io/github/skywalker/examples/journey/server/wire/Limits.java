@@ -13,15 +13,6 @@ public final class Limits {
   /** The highest number of words in a command or transaction, for example a DEL with many keys. */
   public static final int REQUEST_WORDS = 1 << 20;
 
-  /** The limits of a command until an upgrade from version 0.2.0 is finalized. */
-  public static final int FORMAT_2_REQUEST_BYTES = DataLimits.KEY_BYTES + (1 << 20) + 1024;
-
-  static final int FORMAT_2_REQUEST_WORDS = 1 << 16;
-
-  /** The longest proposal that version 0.2.0 accepts. */
-  public static final int FORMAT_2_PROPOSAL_BYTES =
-      FORMAT_2_REQUEST_BYTES + 5 * FORMAT_2_REQUEST_WORDS;
-
   /** The most input that is kept for a client that has not authenticated. */
   public static final int UNAUTHENTICATED_BYTES = 1 << 20;
 
@@ -55,10 +46,4 @@ public final class Limits {
   public static final int ARRAY_OVERHEAD = 24;
 
   private Limits() {}
-
-  /** Returns whether version 0.2.0 accepts a command of this size. */
-  public static boolean fitsFormat2(Request.Call call) {
-    return call.size() <= FORMAT_2_REQUEST_WORDS
-        && call.bytes() - call.size() * ARRAY_OVERHEAD <= FORMAT_2_REQUEST_BYTES;
-  }
 }

@@ -58,11 +58,6 @@ final class FakeAudience implements Audience, CommandReport.Receiver {
   }
 
   @Override
-  public int receivers(byte[] channel, boolean isSharded) {
-    return 0;
-  }
-
-  @Override
   public long server() {
     return CommandReport.serverOf(CLIENT);
   }

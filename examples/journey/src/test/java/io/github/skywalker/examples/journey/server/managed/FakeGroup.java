@@ -9,7 +9,6 @@ import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
-import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
@@ -120,7 +119,6 @@ final class FakeGroup {
         Node.class,
         (proxy, method, arguments) ->
             switch (method.getName()) {
-              case "formats" -> new Formats(3 + version, 4, version > 0);
               case "feeds" ->
                   Reflection.newProxy(Feeds.class, (feeds, group, id) -> feed(null, null));
               case "query" -> answer(arguments[1], arguments[2]);

@@ -4,64 +4,36 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.PortableRecords;
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records;
-import io.github.skywalker.examples.service.files.CheckpointFile;
 import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.rocksdb.RocksSnapshot;
 import io.github.skywalker.machine.rocksdb.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link PortableRecords} of a database at one moment, for a digest, or for a checkpoint in the
- * formats 1 and 2. A checkpoint in format 1 has one file with the keys and values. In format 2 this
- * file is in a subdirectory, and has all records. Thread: any.
+ * The digest of the {@link PortableRecords} of a database at one moment. In format 1 it covers the
+ * keys of the clients, without the prefix of their records. Thread: any.
  */
-final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
-  private static final String FORMAT_2_DIRECTORY = "format-2";
-
+final class PortableDigest implements StateDigest {
   private final RocksSnapshot snapshot;
   private final int group;
   private final int groups;
   private final boolean isFormat1;
 
   /** Captures the records after their last commit. */
-  PortableSnapshot(RocksDatabase disk, int group, int groups, boolean isFormat1) {
+  PortableDigest(RocksDatabase disk, int group, int groups, boolean isFormat1) {
     this.snapshot = disk.snapshot();
     this.group = group;
     this.groups = groups;
     this.isFormat1 = isFormat1;
-  }
-
-  /** Passes the records of a checkpoint to a receiver. */
-  static void read(Path directory, Consumer<Row> to) throws IOException {
-    Path format2 = directory.resolve(FORMAT_2_DIRECTORY);
-    boolean isFormat1 = !Files.exists(format2);
-    try (CheckpointFile.Reader in = new CheckpointFile.Reader(isFormat1 ? directory : format2)) {
-      for (CheckpointFile.Pair pair = in.next(); pair != null; pair = in.next()) {
-        to.accept(new Row(isFormat1 ? RecordKeys.data(pair.key()) : pair.key(), pair.value()));
-      }
-    }
-  }
-
-  @Override
-  public void writeTo(Path directory) throws IOException {
-    Path place =
-        isFormat1 ? directory : Files.createDirectory(directory.resolve(FORMAT_2_DIRECTORY));
-    try (CheckpointFile.Writer out = new CheckpointFile.Writer(place)) {
-      visit(out::put);
-      out.end();
-    }
   }
 
   @Override
@@ -82,23 +54,14 @@ final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
     return hash.hash().asBytes();
   }
 
-  private interface Receiver {
-    void put(byte[] key, byte[] value) throws IOException;
-  }
-
-  private void visit(Receiver to) throws IOException {
+  /** Passes the key and the value of each record to a receiver. */
+  void visit(BiConsumer<byte[], byte[]> to) throws IOException {
     try {
       PortableRecords.read(
           new View(),
           group,
           groups,
-          row -> {
-            try {
-              to.put(isFormat1 ? RecordKeys.keyOf(row.key()) : row.key(), row.value());
-            } catch (IOException failure) {
-              throw new UncheckedIOException(failure);
-            }
-          });
+          row -> to.accept(isFormat1 ? RecordKeys.keyOf(row.key()) : row.key(), row.value()));
     } catch (UncheckedIOException failed) {
       throw new IOException(requireNonNull(failed.getCause()).getMessage(), failed);
     }

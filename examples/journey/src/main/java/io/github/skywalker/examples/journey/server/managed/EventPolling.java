@@ -24,17 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the upgrade from release 0.3.0. A group below {@link ManagedReplica#FEED_VERSION} has no
- * feed, so this class polls its events while clients wait for them. A group has that version until
- * the upgrade is finalized, and a new group until all its members run. The polling ends for good
- * with the first event in the feed. Thread: any.
+ * Polls the events of a group without a feed, while clients wait for them. A group is below {@link
+ * ManagedReplica#FEED_VERSION} until all its members run with {@code --join}: during a conversion,
+ * after its creation, and after the first start on the data of version 0.3.0. The polling ends for
+ * good with the first event in the feed. Thread: any.
  */
-final class UpgradePolling {
+final class EventPolling {
 
-  private static final Logger log = LoggerFactory.getLogger(UpgradePolling.class);
-
-  /** The first format of the library that has feeds. */
-  private static final int FEED_FORMAT = 4;
+  private static final Logger log = LoggerFactory.getLogger(EventPolling.class);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,7 +50,7 @@ final class UpgradePolling {
   private long polledNanos = System.nanoTime() - PAUSE_NANOS;
   private long probedNanos = System.nanoTime() - PROBE_NANOS;
 
-  UpgradePolling(
+  EventPolling(
       Node node,
       int id,
       EventDelivery delivery,
@@ -74,7 +71,7 @@ final class UpgradePolling {
       return false;
     }
     polledNanos = now;
-    if (now - probedNanos >= PROBE_NANOS && node.formats().enabled() >= FEED_FORMAT) {
+    if (now - probedNanos >= PROBE_NANOS) {
       probedNanos = now;
       // A group without writes needs this empty value to emit its first event.
       node.propose(
