@@ -68,7 +68,6 @@ class BackupDuringReshardTest {
       }
     }
     start(data, "");
-    server.node().control().finalizeUpgrade().join();
     Conditions.await("the index of the keys", () -> call("DBSIZE") instanceof Answer.Count);
     keyCount = call("DBSIZE");
   }

@@ -8,7 +8,6 @@ import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
-import io.github.skywalker.examples.journey.store.ManagedReplica;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
@@ -53,31 +52,17 @@ class JoinedUpgradeTest {
     closer.close();
   }
 
-  @Test
-  void eachEventArrivesOnceDuringAnUpgradeFromTheLastRelease() throws Exception {
-    assertEachEventArrivesOnce(Releases.jar(), Releases.jar());
-  }
-
-  /** Version 0.3.0 has no feed, so the finalization changes the source of the events. */
-  @Test
-  void eachEventArrivesOnceWhileAGroupOfVersion030GetsItsFeed() throws Exception {
-    assertEachEventArrivesOnce(Releases.jar(Releases.COMMIT_OF_0_3_0), Releases.jar());
-  }
-
   /**
    * First, only one server holds the group, and each release has that role once. Then both hold it,
    * and each release is master once.
-   *
-   * @param founder the release that writes the first data, and so decides the format
    */
-  private void assertEachEventArrivesOnce(String founder, String released) throws Exception {
+  @Test
+  void eachEventArrivesOnceDuringAnUpgradeFromTheLastRelease() throws Exception {
+    String released = Releases.jar();
     for (int server = 0; server < 2; server++) {
       ports[server] = FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET);
     }
-    start(0, founder);
-    if (!founder.equals(released)) {
-      start(0, released);
-    }
+    start(0, released);
     start(1, Jvm.CLASS_PATH);
     connectClients();
     causeEvents();
@@ -100,16 +85,6 @@ class JoinedUpgradeTest {
     } while (!operator.hasReply());
     String reply = operator.read();
     assertFalse(reply.startsWith("-"), reply);
-    RawClient other = connect(1);
-    Conditions.await(
-        "the version with the feed",
-        () -> {
-          causeEvents();
-          return Pattern.compile("groupVersion=(\\d+)")
-              .matcher(operator.call("JOURNEY VERSIONS") + other.call("JOURNEY VERSIONS"))
-              .results()
-              .anyMatch(found -> Integer.parseInt(found.group(1)) >= ManagedReplica.FEED_VERSION);
-        });
     causeEventsWithEachMaster();
   }
 

@@ -55,16 +55,16 @@ class ReleasedJoinedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void theDirectoryHoldsEveryKeyBeforeAndAfterTheUpgradeIsFinalized(Path release) throws Exception {
+  void theDirectoryHoldsEveryKeyAndGetsThePresentBehaviour(Path release) throws Exception {
     Releases.unpack(release, directory);
     List<String> changed;
     try (Server server = start(DATA);
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
       ReleasedTypesTest.assertScriptsHadTheirMemory(client, release);
+      ReleasedTypesTest.awaitNewestMachineVersion(client);
       ReleasedTypesTest.changeEveryType(client);
       changed = KeyDump.of(client);
-      assertEquals(Releases.formatOf(release), server.node().formats().used());
       assertTrue(server.node().control().finalizeUpgrade().get(30, SECONDS).isFinalized());
     }
 
@@ -76,7 +76,7 @@ class ReleasedJoinedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void slotsMoveBeforeTheUpgradeIsFinalized(Path release) throws Exception {
+  void theSlotsOfTheDirectoryMove(Path release) throws Exception {
     Releases.unpack(release, directory);
 
     try (Server server = start(DATA);

@@ -20,9 +20,7 @@ import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
-import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Releases;
-import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-time")
 class ReleasedSetHaltTest {
-  private static final String COMMIT_OF_0_4_0 = "914dd6df";
 
   @TempDir Path directory;
 
@@ -77,34 +74,6 @@ class ReleasedSetHaltTest {
   @Test
   void aClusterContinuesAfterTheCommandHasThrownOnAllServers() throws Exception {
     assertContinues(RESTARTED);
-  }
-
-  /** The first server to be upgraded has thrown, and the one that has executed the SET is last. */
-  @Test
-  @Tag("upgrade")
-  void aRollingUpgradeEndsTheHalt() throws Exception {
-    Path cluster = directory.resolve(CLOSED);
-    String released = Releases.jar(COMMIT_OF_0_4_0);
-    List<String> names = addresses.stream().map(Address::toString).toList();
-    ServiceProcesses old = new ServiceProcesses(server -> directory.resolve(server + ".log"));
-    closer.register(old::close);
-    for (int server = 0; server < 3; server++) {
-      List<String> words =
-          ReleasedSetHaltWriter.words(cluster, server, names, clientPorts.get(server));
-      old.start(server, Jvm.of(Main.class).arguments(words).classPath(released));
-    }
-    Await.slowly(120, "the halts")
-        .until(() -> old.log(1).contains(" halts on ") && old.log(2).contains(" halts on "));
-
-    old.stop(2, 30);
-    start(cluster, 2);
-    old.stop(1, 30);
-    start(cluster, 1);
-    assertEquals("new", connect(1).ask("GET", "key").toString());
-    old.stop(0, 30);
-    start(cluster, 0);
-
-    assertAllHoldEveryWrite();
   }
 
   private void assertContinues(String cluster) throws Exception {

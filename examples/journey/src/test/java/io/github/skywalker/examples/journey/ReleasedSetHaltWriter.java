@@ -70,7 +70,8 @@ final class ReleasedSetHaltWriter {
   }
 
   /** Returns the arguments of journey for a server. */
-  static List<String> words(Path cluster, int server, List<String> addresses, int clientPort) {
+  private static List<String> words(
+      Path cluster, int server, List<String> addresses, int clientPort) {
     return List.of(
         "server",
         "--join=" + String.join(",", addresses),

@@ -11,7 +11,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
-import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.journey.server.managed.JoinOptions;
@@ -101,19 +100,16 @@ class ReleasedStoreTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void everyKeyIsThereAfterTheUpgradeAndAfterResharding(Path release) throws IOException {
+  void everyKeyIsThereBeforeAndAfterResharding(Path release) throws IOException {
     Releases.unpack(release, directory);
     try (Server server = start(directory, "");
         RedisClient client = RedisClient.connect(server.clientAddress(), MILLIS)) {
       server.node().ready().join();
-      assertTrue(call(client, "INCR", "counter").toString().contains("finalize-upgrade"));
-      assertTrue(reshard(server, 1).contains("finalize-upgrade"));
-      server.node().control().finalizeUpgrade().join();
       assertEquals(new Answer.Count(1), call(client, "INCR", "counter"));
       assertInstanceOf(Answer.Failure.class, call(client, "CLUSTER", "SLOTS"));
       assertEveryKeyIsThere(client);
 
-      assertTrue(reshard(server, 0).contains("The cluster uses hash slots"));
+      assertTrue(reshard(server).contains("The cluster uses hash slots"));
       assertInstanceOf(Answer.Many.class, call(client, "CLUSTER", "SLOTS"));
       assertEquals(new Answer.Count(2), call(client, "INCR", "counter"));
       assertEveryKeyIsThere(client);
@@ -124,7 +120,7 @@ class ReleasedStoreTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void theConversionIsRefusedBeforeTheUpgradeIsFinalized(Path release) throws IOException {
+  void aRefusedConversionOfTheOldDirectoryKeepsEveryKey(Path release) throws IOException {
     Releases.unpack(release, directory);
     Address own = Address.of(Member.parse(ReleasedStoreWriter.MEMBER));
     ServerOptions options =
@@ -133,7 +129,7 @@ class ReleasedStoreTest {
     JoinOptions join = new JoinOptions(List.of(own), "default", 1, Duration.ofMinutes(5), true);
 
     ConversionTest.assertRefused(
-        "finalize-upgrade",
+        "journey reshard",
         () -> Server.join(options, join, ClientOptions.DEFAULT, PaxosNode::start).close());
 
     assertEveryKeyIsThere(directory, "");
@@ -152,7 +148,6 @@ class ReleasedStoreTest {
           "recover --accept-data-loss --cluster new --id 1 --from %s --members 1=%s --data %s"
               .formatted(old, servers.address(1), servers.data(1)));
       servers.startWithMembers(1, ReleasedStoreWriter.GROUPS);
-      Conditions.await("the newest format", () -> servers.node(1).formats().enabled() >= 4);
 
       ConversionTest.assertRefused("journey reshard", () -> servers.join(1));
       servers.startWithMembers(1, ReleasedStoreWriter.GROUPS);
@@ -170,12 +165,12 @@ class ReleasedStoreTest {
     }
   }
 
-  private static String reshard(Server server, int exitCode) {
+  private static String reshard(Server server) {
     StringWriter said = new StringWriter();
     PrintWriter to = new PrintWriter(said, true);
     String address = "127.0.0.1:" + server.clientAddress().getPort();
     assertEquals(
-        exitCode,
+        0,
         Main.program().setOut(to).setErr(to).execute("reshard", "--servers", address),
         said::toString);
     return said.toString();

@@ -12,6 +12,7 @@ import com.google.common.io.MoreFiles;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.Server;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,20 +46,19 @@ class ReleasedTypesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void theDirectoryHoldsEveryKeyBeforeAndAfterTheUpgradeIsFinalized(Path release) throws Exception {
+  void theDirectoryHoldsEveryKeyAndGetsThePresentBehaviour(Path release) throws Exception {
     Releases.unpack(release, directory);
     List<String> changed;
     try (Server server = start(DATA, "");
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
       Path old = directory.resolve(DATA).resolve("journey/0");
-      assertEquals(server.node().formats().used() < 3, Files.exists(old), "the LevelDB database");
-      call(client, "JOURNEY", "FINALIZE");
       Conditions.await("the deletion of the old database", () -> !Files.exists(old));
       String member = "m".repeat(2 << 20);
       Conditions.await(
           "the limits of format 3",
           () -> KeyDump.text(KeyDump.send(client, "SISMEMBER", "none", member)).equals("0"));
+      awaitNewestMachineVersion(client);
       assertHolds(client, DATA);
       changeEveryType(client);
       changed = KeyDump.of(client);
@@ -160,6 +160,18 @@ class ReleasedTypesTest {
     String expected = Releases.formatOf(release) >= 6 ? "70" : "(nil)";
     for (int round = 1; round <= 3; round++) {
       assertEquals(expected, call(client, "GET", ReleasedTypesWriter.scriptKey(round)));
+    }
+  }
+
+  /** Only the newest version undoes the write of a script that reaches a limit. */
+  static void awaitNewestMachineVersion(RedisClient client) {
+    for (String key : List.of("{1}undone", "{2}undone")) { // These keys are in different groups.
+      Await.slowly(60, "the newest version of the machine")
+          .until(
+              () -> {
+                KeyDump.send(client, "EVAL", ReleasedTypesWriter.UNDONE_SCRIPT, "1", key);
+                return call(client, "DEL", key).equals("0");
+              });
     }
   }
 

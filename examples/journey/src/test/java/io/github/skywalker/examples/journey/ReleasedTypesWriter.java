@@ -83,7 +83,7 @@ final class ReleasedTypesWriter {
           + " return redis.call('INCRBY', KEYS[1], #t)";
 
   /** Reaches a limit after a write. Only a group with the note undoes that write. */
-  private static final String UNDONE_SCRIPT = "redis.call('INCR', KEYS[1]) return ('x'):rep(2^30)";
+  static final String UNDONE_SCRIPT = "redis.call('INCR', KEYS[1]) return ('x'):rep(2^30)";
 
   private final RedisClient client;
   private final boolean hasSlots;

@@ -8,6 +8,7 @@ import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,6 +85,12 @@ final class ServerProcesses implements AutoCloseable {
     processes.kill(node).get();
   }
 
+  /** Waits until a server has ended by itself, and returns its status. */
+  int awaitExit(int node) throws InterruptedException {
+    await("the end of node " + node, () -> !processes.process(node).isAlive());
+    return processes.process(node).exitValue();
+  }
+
   Member member(int node) {
     return members.get(node);
   }
@@ -106,6 +113,15 @@ final class ServerProcesses implements AutoCloseable {
 
   Path dataOf(int node) {
     return directory.resolve("node-" + node);
+  }
+
+  /** Returns the output of all processes of a server. */
+  String log(int node) {
+    try {
+      return processes.log(node);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   /** Returns the logs of all servers. */

@@ -1,8 +1,12 @@
 package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -10,18 +14,20 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs servers of the last release and of this build in one cluster. */
 @Tag("upgrade")
@@ -69,7 +75,7 @@ class UpgradeTest {
 
   @Test
   void threeServersGoForwardBackAndForwardAgainUnderLoadAndStayEqual() throws Exception {
-    found(released, released, released);
+    found();
     try (Load load = new Load(processes.addresses(1, 2, 3), AllTypes::round)) {
       awaitWrites(load);
       for (Program program : List.of(PRESENT, released, PRESENT)) {
@@ -99,31 +105,47 @@ class UpgradeTest {
     }
   }
 
-  /** The founder with the lowest id chooses the format. Each version has this role once. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aNewClusterOfBothVersionsKeepsTheFormatOfTheRelease(boolean isFirstReleased)
-      throws Exception {
-    found(isFirstReleased ? released : PRESENT, isFirstReleased ? PRESENT : released, released);
-    assertTrue(allUse(released.format(), 1, 2, 3), processes::logs);
-
-    String reply = ask(isFirstReleased ? 2 : 1, "JOURNEY", "FINALIZE");
-    String expected = HAS_NEW_FORMAT ? "upgrade that node first" : "format=" + released.format();
-    assertTrue(reply.contains(expected), reply);
-
+  @Test
+  void aNewServerFollowsAClusterOfTheRelease() throws Exception {
+    found();
     processes.start(4, "--follow", processes.joined(3), "--address", address(4));
     processes.await("node 4 to use the format", () -> allUse(released.format(), 1, 2, 3, 4));
     state.awaitCaughtUp(4, 1);
+  }
+
+  /** The release runs on the data of version 0.2.0, and its upgrade is not finalized. */
+  @Test
+  void aServerChangesNoFileWhileAnotherOneRunsInAnOldFormat() throws Exception {
+    Releases.unpack(Path.of("src/test/resources/released-cluster/0.2.0.zip"), directory);
+    start(released, 1);
+    processes.await("node 1", () -> allUse(2, 1));
+    Map<Path, HashCode> before = filesOf(3);
+
+    start(PRESENT, 3);
+
+    assertNotEquals(0, processes.awaitExit(3));
+    assertTrue(processes.log(3).contains("finalize-upgrade"), processes::logs);
+    assertEquals(before, filesOf(3));
+  }
+
+  private Map<Path, HashCode> filesOf(int node) throws IOException {
+    Map<Path, HashCode> hashes = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(processes.dataOf(node))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, MoreFiles.asByteSource(file).hash(Hashing.sha256()));
+      }
+    }
+    return hashes;
   }
 
   private String address(int node) {
     return processes.member(node).host() + ":" + processes.member(node).port();
   }
 
-  /** Starts a new cluster, and waits until it has all commands. */
-  private void found(Program... programs) throws Exception {
+  /** Starts a new cluster of the release, and waits until it has all commands. */
+  private void found() throws Exception {
     for (int node = 1; node <= 3; node++) {
-      start(programs[node - 1], node);
+      start(released, node);
     }
     processes.await(
         "hash slots",

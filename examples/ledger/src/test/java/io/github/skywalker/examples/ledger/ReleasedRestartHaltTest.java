@@ -8,12 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.examples.ledger.ReleasedRestartHaltWriter.HaltedNode;
 import io.github.skywalker.util.Await;
-import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Releases;
-import io.github.skywalker.util.ServiceProcesses;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-time")
 class ReleasedRestartHaltTest {
-  private static final String COMMIT_OF_0_4_0 = "914dd6df";
   private static final Duration REPLACE_AFTER = Duration.ofMinutes(5);
 
   @TempDir Path directory;
@@ -72,41 +67,6 @@ class ReleasedRestartHaltTest {
       Layout.Group group = nodes.group(1).orElseThrow();
       assertFalse(group.hasMember(nodes.node(0).self().nodeId()));
       assertTrue(Files.exists(ReleasedRestartHaltWriter.setAside(cluster, group.id())));
-    }
-  }
-
-  @Test
-  @Tag("upgrade")
-  void aRollingUpgradeEndsTheHaltWhenItHasReachedAMajority() throws Exception {
-    Path cluster = directory.resolve(ReleasedRestartHaltWriter.HALTED);
-    List<String> addresses = freeAddresses(3);
-    Path tests =
-        Path.of(FeedNodes.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    String released = Releases.jar("--ledger", COMMIT_OF_0_4_0) + File.pathSeparator + tests;
-    try (ServiceProcesses old = new ServiceProcesses(node -> directory.resolve(node + ".log"));
-        FeedNodes nodes = new FeedNodes(cluster, addresses, REPLACE_AFTER)) {
-      for (int node = 0; node < 3; node++) {
-        old.start(
-            node, Jvm.of(HaltedNode.class, cluster, node).arguments(addresses).classPath(released));
-      }
-      for (int node = 0; node < 3; node++) {
-        int each = node;
-        Await.slowly(90, "the halt").until(() -> old.log(each).contains(HaltedNode.LINE));
-      }
-
-      old.stop(0, 30);
-      nodes.start(0);
-      Await.slowly(60, "the first replica").until(() -> nodes.report(0).isPresent());
-      old.stop(1, 30);
-      nodes.start(1);
-      assertCount(COMMANDS, nodes, 1);
-      assertContinuesAfter(COMMANDS, nodes);
-
-      old.stop(2, 30);
-      nodes.start(2);
-      for (int node = 0; node < 3; node++) {
-        assertCount(COMMANDS + 1, nodes, node);
-      }
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.ledger;
 
 import io.github.skywalker.api.GroupReport;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,26 +30,6 @@ final class ReleasedRestartHaltWriter {
   private static final Duration REPLACE_AFTER = Duration.ofSeconds(10);
   private static final List<String> ADDRESSES =
       IntStream.range(0, 4).mapToObj(node -> "127.0.0.1:" + (27_231 + node)).toList();
-
-  /** Runs one node until the end of the input, and prints a line when its replica has halted. */
-  static final class HaltedNode {
-    static final String LINE = "The replica has halted.";
-
-    private HaltedNode() {}
-
-    /** The arguments are the directory of the cluster, the node, and all addresses. */
-    public static void main(String[] arguments) throws Exception {
-      int node = Integer.parseInt(arguments[1]);
-      List<String> addresses = List.of(arguments).subList(2, arguments.length);
-      try (FeedNodes nodes =
-          new FeedNodes(Path.of(arguments[0]), addresses, Duration.ofMinutes(5))) {
-        nodes.start(node);
-        awaitHalt(nodes, node);
-        System.out.println(LINE);
-        System.in.transferTo(OutputStream.nullOutputStream());
-      }
-    }
-  }
 
   private ReleasedRestartHaltWriter() {}
 

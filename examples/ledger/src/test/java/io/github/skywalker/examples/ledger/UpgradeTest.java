@@ -3,13 +3,11 @@ package io.github.skywalker.examples.ledger;
 import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.util.Await;
@@ -67,8 +65,8 @@ final class UpgradeTest {
     try (Client client = connect(1)) {
       RemoteGroup acme = client.group("acme");
       awaitNewVersion(acme);
-      upgradeAllButNode3(released, acme, "format-3");
-      finishUpgrade(released, client, 0);
+      upgradeAllButNode3(released, acme);
+      finishUpgrade(released, client);
     }
     nodes.close();
     restore();
@@ -76,38 +74,37 @@ final class UpgradeTest {
   }
 
   /**
-   * Version 0.3.0 has the machine in version 0, which keeps its accounts in memory. The last
-   * release continues with its data, and stays in its format.
+   * Version 0.3.0 has the machine in version 0, which keeps its accounts in memory. Its stopped
+   * cluster reaches version 1 without a command of the operator.
    */
   @Test
-  void theAccountsOfVersion030SurviveARollbackARolloutOfTheMachineAndARestore() throws Exception {
+  void theAccountsOfVersion030SurviveAStartOfThisBuildAndARestore() throws Exception {
     String founder = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
-    String released = Releases.jar("--ledger");
     found(founder);
-    Jvm.of(Main.class, "open", "acme", "a0", "--nodes=" + address(1))
-        .classPath(founder)
-        .run(directory.resolve("first.log"));
+    run(founder, Main.class, "open", "acme", "a0", "--nodes=" + address(1));
     operate("checkpoint");
+    run(founder, Main.class, "deposit", "acme", "a0", ++deposited, "--nodes=" + address(1));
+    run(founder, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
+    run(founder, Main.class, "deposit", "acme", "a0", ++deposited, "--nodes=" + address(1));
     for (int node = 1; node <= 3; node++) {
       nodes.stop(node, PATIENCE_SECONDS);
     }
+
     for (int node = 1; node <= 3; node++) {
-      start(node, released);
+      start(node, Jvm.CLASS_PATH);
     }
     try (Client client = connect(1)) {
-      RemoteGroup acme = client.group("acme");
-      open(acme, 1, 10_000);
-      upgradeAllButNode3(released, acme, "state");
-      assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
-      assertThrows(RefusedException.class, () -> transferToNobody(acme));
-      // The feed begins with version 1, so its first event is the next deposit.
-      finishUpgrade(founder, client, deposited + 1);
+      awaitNewVersion(client.group("acme"));
+      checkpointAndDeposit(client.group("acme"));
+      // The feed begins with version 1, so its first event is that deposit.
+      assertRefundIsWatched(client, deposited);
     }
+
     nodes.close();
     restore();
     try (Client client = connect(RESTORED)) {
       awaitNewVersion(client.group("acme"));
-      open(client.group("acme"), 10_000, Ledger.MAX_AT_ONCE + 1);
+      open(client.group("acme"), 1, Ledger.MAX_AT_ONCE + 1);
     }
     List<String> balances = restoredBalances();
     assertEquals("a0 1", balances.get(0));
@@ -122,13 +119,8 @@ final class UpgradeTest {
     operate("create-group?name=acme&type=ledger&replicas=3");
   }
 
-  /**
-   * Takes a backup, upgrades the nodes 1 and 2 with a step back, and empties node 3.
-   *
-   * @param checkpointFile the name of a file that the checkpoints of the tenant have
-   */
-  private void upgradeAllButNode3(String released, RemoteGroup acme, String checkpointFile)
-      throws Exception {
+  /** Takes a backup, upgrades the nodes 1 and 2 with a step back, and empties node 3. */
+  private void upgradeAllButNode3(String released, RemoteGroup acme) throws Exception {
     checkpointAndDeposit(acme);
     run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
     deposit(acme);
@@ -148,17 +140,17 @@ final class UpgradeTest {
     start(3, released);
     Await.slowly(PATIENCE_SECONDS, "a checkpoint on node 3")
         .ignoreExceptions()
-        .until(() -> node3Has(checkpointFile));
+        .until(this::node3HasCheckpoint);
     await(3, "GET", "/health/ready");
   }
 
-  private void finishUpgrade(String released, Client client, long firstWatched) throws Exception {
+  private void finishUpgrade(String released, Client client) throws Exception {
     RemoteGroup acme = client.group("acme");
     restart(3, Jvm.CLASS_PATH);
     awaitTool(2, commandOfManual("releases.md", "finalize-upgrade") + " --yes");
     awaitNewVersion(acme);
     checkpointAndDeposit(acme);
-    assertRefundIsWatched(client, firstWatched);
+    assertRefundIsWatched(client, 0);
     assertEquals(
         "more 0",
         run(released, Main.class, "open", "acme", "more", "--nodes=" + address(1)).strip());
@@ -212,10 +204,10 @@ final class UpgradeTest {
     return output.toString().lines().toList();
   }
 
-  private boolean node3Has(String checkpointFile) throws IOException {
+  private boolean node3HasCheckpoint() throws IOException {
     try (var files = Files.walk(directory.resolve("node-3"))) {
       return files.anyMatch(
-          file -> file.endsWith(checkpointFile) && file.toString().contains("1000001"));
+          file -> file.endsWith("format-3") && file.toString().contains("1000001"));
     }
   }
 

@@ -90,21 +90,15 @@ class ReleasedTreeTest {
     }
   }
 
-  /** A server in format 2 would refuse such an ACL, and so would get another tree. */
   @ParameterizedTest
   @MethodSource("releases")
-  void newAclSchemesNeedFormat3(Path release) throws Exception {
+  void newAclSchemesWorkAtOnce(Path release) throws Exception {
     Releases.unpack(release, directory);
     file.set("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
     try (Server server = start(false)) {
       Await.until("the server serves", () -> Probe.isServing(server.clientAddress()));
       try (RawClient client = RawClient.open(server.clientAddress())) {
-        Call create = Call.createFor("/sasl", "sasl", "ann");
-        if (server.node().formats().enabled() < 3) {
-          assertEquals(KeeperException.Code.INVALIDACL, client.call(create).code());
-          server.node().control().finalizeUpgrade().get();
-        }
-        client.succeed(create);
+        client.succeed(Call.createFor("/sasl", "sasl", "ann"));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.reflect.Reflection;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Cluster;
@@ -30,10 +31,11 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shards;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.examples.journey.legacy.Command;
+import io.github.skywalker.examples.journey.keyspace.ScriptMemory;
+import io.github.skywalker.examples.journey.keyspace.StoredScripts;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Maintenance;
-import io.github.skywalker.examples.journey.store.OldValues;
+import io.github.skywalker.examples.journey.store.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,31 +67,42 @@ public final class FakeNode implements Node {
   private int started;
   private boolean closed;
 
-  private FakeNode(NodeOptions options, byte[] first) {
+  private FakeNode(NodeOptions options, List<byte[]> first) {
     this.self = options.self();
     for (GroupOptions group : options.groups()) {
       open(group.id(), group.machines().get(0));
       if (instances.get(group.id()) == 0) {
-        assertEquals(Status.OK, execute(group.id(), first).status());
+        first.forEach(value -> assertEquals(Status.OK, execute(group.id(), value).status()));
       }
     }
   }
 
   /** Starts a node whose groups use hash slots. */
   public static FakeNode start(NodeOptions options) {
-    return new FakeNode(options, Maintenance.found());
+    return new FakeNode(
+        options,
+        ImmutableList.<byte[]>builder().add(Maintenance.found()).addAll(notes(options)).build());
   }
 
   /** Starts a node that has not received the state of its groups yet. */
   static FakeNode startLoading(NodeOptions options) {
-    FakeNode node = new FakeNode(options, OldValues.encode(new Command.Delete(List.of())));
+    FakeNode node = new FakeNode(options, List.of());
     node.leads = false;
     return node;
   }
 
   /** Starts a node whose groups assign keys by checksums. Any proposal ends format 1. */
   static FakeNode startWithoutSlots(NodeOptions options) {
-    return new FakeNode(options, Maintenance.note("first", ""));
+    return new FakeNode(options, notes(options));
+  }
+
+  /** Returns the notes that the server would otherwise propose in the background of a test. */
+  private static List<byte[]> notes(NodeOptions options) {
+    String bytes = Long.toString(MemoryBudget.SCRIPT_BYTES);
+    return List.of(
+        Maintenance.note(ScriptMemory.OFFER_NOTE + options.self().nodeId(), bytes),
+        Maintenance.note(ScriptMemory.LIMIT_NOTE, bytes),
+        Maintenance.note(StoredScripts.NOTE, StoredScripts.FROM_NOW_ON));
   }
 
   void setRoom(boolean present) {

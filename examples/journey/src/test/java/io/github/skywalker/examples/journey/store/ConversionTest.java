@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -143,6 +144,25 @@ class ConversionTest {
       DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertEquals(0, replica.database.executedUpTo());
       assertEquals(0, replica.database.keyCount());
+    }
+  }
+
+  @Test
+  void theOldDatabaseIsDeletedOnlyWhenTheNewOneHasPassedItDurably() throws IOException {
+    DatabaseDirectory files = new DatabaseDirectory(databases, 2);
+    try (Replica replica = open("group-0")) {
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
+      assertFalse(files.deleteOldIfReplaced(0, replica.database));
+      assertTrue(Files.exists(old));
+
+      replica.run("script flush");
+      assertTrue(files.deleteOldIfReplaced(0, replica.database));
+      assertFalse(Files.exists(old));
+      TestFiles.copy(
+          databases.resolve("group-0"), Files.createDirectory(databases.resolve("killed")));
+    }
+    try (Replica killed = open("killed")) {
+      assertEquals(instance + 1, killed.database.executedUpTo());
     }
   }
 

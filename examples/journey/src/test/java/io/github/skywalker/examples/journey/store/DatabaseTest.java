@@ -278,7 +278,11 @@ class DatabaseTest {
     for (Command command : commands) {
       executions.add(
           Execution.of(
-              0, instance, 1, ByteBuffer.wrap(OldValues.encode(command)).asReadOnlyBuffer(), Instant.EPOCH));
+              0,
+              instance,
+              1,
+              ByteBuffer.wrap(OldValues.encode(command)).asReadOnlyBuffer(),
+              Instant.EPOCH));
     }
     return database.executeAll(executions);
   }

@@ -45,7 +45,7 @@ final class ScriptCacheTest {
     replica.close();
   }
 
-  private static void finalizeUpgrade(Replica replica) {
+  private static void startCache(Replica replica) {
     replica.execute(Maintenance.note(StoredScripts.NOTE, StoredScripts.FROM_NOW_ON));
   }
 
@@ -71,7 +71,7 @@ final class ScriptCacheTest {
 
   @Test
   void theLeastRecentlyUsedScriptOfEvalIsDropped() {
-    finalizeUpgrade(replica);
+    startCache(replica);
     replica.call("script", "load", script(9_000));
     evaluate(0, MAX_CACHED);
     assertTrue(runs(0));
@@ -106,13 +106,13 @@ final class ScriptCacheTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "noeviction"})
-  void theFinalizationEvictsNoKeyAndRefusesNoWriteBecauseOfEarlierScripts(String policy) {
+  void theStartOfTheCacheEvictsNoKeyAndRefusesNoWriteBecauseOfEarlierScripts(String policy) {
     replica.run("config set maxmemory 2000 maxmemory-policy " + policy);
     String written = replica.run("set key value");
     String read = replica.run("get key");
     evaluate(0, MAX_CACHED + 10);
 
-    finalizeUpgrade(replica);
+    startCache(replica);
 
     assertFalse(usage().needsEviction());
     assertEquals(written, replica.run("set other value"));
@@ -123,7 +123,7 @@ final class ScriptCacheTest {
 
   @Test
   void scriptsCountForMaxmemory() {
-    finalizeUpgrade(replica);
+    startCache(replica);
     replica.run("set key value");
     replica.run("config set maxmemory 2000 maxmemory-policy allkeys-lru");
     evaluate(0, 20);
@@ -140,8 +140,8 @@ final class ScriptCacheTest {
   @Test
   void aReplicaThatRestartsDropsTheSameScripts() throws IOException {
     try (Replica restless = open("second")) {
-      finalizeUpgrade(replica);
-      finalizeUpgrade(restless);
+      startCache(replica);
+      startCache(restless);
       Random random = new Random(1);
       for (int step = 1; step <= 3_000; step++) {
         int number = random.nextInt(2 * MAX_CACHED);

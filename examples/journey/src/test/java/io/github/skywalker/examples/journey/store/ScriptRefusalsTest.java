@@ -51,7 +51,7 @@ class ScriptRefusalsTest {
   }
 
   @Test
-  void untilAnUpgradeIsFinalizedTheResultsAreThoseOfTheOldNodes() throws IOException {
+  void theValuesOfAnOldLogHaveTheirOldResults() throws IOException {
     try (Replica replica = new Replica(directory.resolve("a"), 0, 3, Replica.TINY_CACHE)) {
       replica.usesFormat3 = false;
       assertEquals("[]", callInScript(replica, "keys *"));

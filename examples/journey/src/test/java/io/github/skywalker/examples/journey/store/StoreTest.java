@@ -10,8 +10,8 @@ import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +40,8 @@ class StoreTest {
   /** The server with the highest priority; 0 if all have the same. */
   private int preferred;
 
+  private int groups = 3;
+
   private void start(int id) throws IOException {
     servers.put(
         id,
@@ -47,8 +49,8 @@ class StoreTest {
             ServerOptions.of(
                     id,
                     members,
-                    directory.resolve("" + id),
-                    3,
+                    directory.resolve("node-" + id),
+                    groups,
                     FreePorts.find(),
                     Duration.ofSeconds(2))
                 .withMasterPriority(id == preferred ? 1 : 0),
@@ -76,17 +78,16 @@ class StoreTest {
     for (int id = 1; id <= 3; id++) {
       members.add(id + "=127.0.0.1:" + FreePorts.find());
     }
-    start(1);
-    servers.remove(1).close();
-    // With a directory like those of version 0.1.0, the cluster stays in format 1.
-    Files.delete(directory.resolve("1/paxos/made-for-format"));
+    // A new cluster has hash slots from the start, so it has nothing to move.
+    Releases.unpack(Path.of("src/test/resources/released-cluster/0.1.0.zip"), directory);
+    groups = 2;
     start(1);
     start(2);
+    await(1, "OK", "flushall");
     for (int i = 0; i < KEYS; i++) {
       await(1, "OK", "set", "k" + i, i + VALUE);
     }
     start(3);
-    await(3, "[node=", "journey", "finalize");
     await(3, "" + KEYS, "dbsize");
     int master = LocalReplica.of(servers.get(3).node(), 0).master().orElseThrow().member().nodeId();
     int other = master % 3 + 1;

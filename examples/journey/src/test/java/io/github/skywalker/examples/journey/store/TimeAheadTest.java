@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +71,10 @@ class TimeAheadTest {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "control" ->
-                      Reflection.newProxy(ClusterControl.class, (control, call, group) -> leading);
+                      Reflection.newProxy(
+                          ClusterControl.class,
+                          (control, call, group) ->
+                              call.getName().equals("nodes") ? new TreeSet<>() : leading);
                   case "propose" -> {
                     Object output = replica.execute((byte[]) arguments[1]);
                     ((ProposeCallback) arguments[2])

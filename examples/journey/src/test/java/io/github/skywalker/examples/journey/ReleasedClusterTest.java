@@ -1,0 +1,127 @@
+package io.github.skywalker.examples.journey;
+
+import static io.github.skywalker.examples.journey.ReleasedClusterWriter.KEYS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.Releases;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Starts this version on three stopped servers with the data of version 0.1.0 or 0.2.0, and kills
+ * them during the conversion. In some archives, a later version has run without finalizing its
+ * upgrade. {@link ReleasedClusterWriter} describes and writes the data.
+ */
+@Tag("extended")
+@Tag("real-time")
+class ReleasedClusterTest {
+
+  private static final int MILLIS = 30_000;
+
+  @TempDir Path directory;
+
+  private ServerProcesses processes;
+
+  static Stream<Path> releases() throws IOException {
+    return Releases.archives("released-cluster");
+  }
+
+  @BeforeEach
+  void findAddresses() throws IOException {
+    processes = new ServerProcesses(directory, 3);
+    processes.lease = Duration.ofSeconds(3); // A starting JVM can keep the others from running.
+  }
+
+  @AfterEach
+  void killServers() {
+    processes.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void serversThatAreKilledAndStartAtDifferentTimesKeepEveryKey(Path release) throws Exception {
+    Releases.unpack(release, directory);
+
+    // Server 3 lacks the last writes, and has no majority.
+    start(3);
+    killAfter(3, "Converting the database", "listens for clients");
+    start(3);
+    killAfter(3, "Converted the database", "listens for clients");
+    start(3);
+    start(1);
+    killAfter(1, "Deleted the database");
+    processes.kill(3);
+
+    // Server 2 still has its old directory, and gets the last values from one server only.
+    start(1);
+    start(2);
+    try (RedisClient client = connect(2)) {
+      ReleasedTypesTest.awaitNewestMachineVersion(client);
+    }
+    start(3);
+
+    for (int node = 1; node <= 3; node++) {
+      assertHoldsEveryKey(node);
+      Path databases = processes.dataOf(node).resolve("journey");
+      processes.await(
+          "the deletion of the old databases",
+          () -> Stream.of("0", "1").map(databases::resolve).noneMatch(Files::exists));
+    }
+    assertFalse(processes.logs().contains(" halts on "), processes::logs);
+  }
+
+  private void start(int node) throws IOException {
+    processes.start(node, "--members", processes.joined(1, 2, 3));
+  }
+
+  /** Kills a server as soon as its present process has logged one of some texts. */
+  private void killAfter(int node, String... texts) throws Exception {
+    int earlier = processes.log(node).length();
+    Await.slowly(120, String.join(" or ", texts))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(2))
+        .until(
+            () -> processes.log(node).substring(earlier),
+            log -> Stream.of(texts).anyMatch(log::contains));
+    processes.kill(node);
+  }
+
+  /** Connects, and waits until the server counts all keys. */
+  private RedisClient connect(int node) throws IOException {
+    Await.slowly(120, "the keys on node " + node)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              try (RedisClient probe = RedisClient.connect(processes.address(node), MILLIS)) {
+                return KeyDump.call(probe, "DBSIZE");
+              }
+            },
+            Integer.toString(KEYS)::equals);
+    return RedisClient.connect(processes.address(node), MILLIS);
+  }
+
+  /** Reads from the replicas of one server. They have caught up for the count of the keys. */
+  private void assertHoldsEveryKey(int node) throws IOException {
+    int runs = Integer.parseInt(Files.readString(directory.resolve(ReleasedClusterWriter.RUNS)));
+    try (RedisClient client = connect(node)) {
+      KeyDump.call(client, "READONLY");
+      for (int number = 0; number < KEYS; number++) {
+        String key = ReleasedClusterWriter.key(number);
+        assertEquals(
+            ReleasedClusterWriter.value(number, runs), KeyDump.call(client, "GET", key), key);
+      }
+    }
+  }
+}
