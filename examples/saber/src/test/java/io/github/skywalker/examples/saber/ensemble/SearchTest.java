@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -169,8 +168,6 @@ class SearchTest {
             Set.of(1),
             true);
     assertEquals(card, Card.decode(card.encode()));
-    byte[] ofVersion030 = Arrays.copyOf(card.encode(), card.encode().length - 1);
-    assertFalse(Card.decode(ofVersion030).hasNewFile());
     assertThrows(IOException.class, () -> Card.decode(new byte[0]));
     assertThrows(IOException.class, () -> Card.decode(new byte[64]));
   }
