@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.runtime.OlderCluster;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.storage.disk.Directories;
@@ -72,6 +74,21 @@ public final class DataPaths {
   public static void format(Path directory, String clusterName, int nodeId) throws IOException {
     World world = new SystemWorld();
     NodeDirectory.claim(world.disk(), directory, clusterName, nodeId, world.freshDataId());
+  }
+
+  /**
+   * Fails like {@link PaxosNode#start(NodeOptions)} if the data directory has a format of an
+   * earlier release, and its cluster still runs in such a format. Changes nothing. Call it before
+   * you open or convert the files of the machines of static groups, so that the earlier release
+   * finds them unchanged. With such a directory, it listens on the node's address for a moment.
+   *
+   * @param options those of the node; they need no groups if {@link NodeOptions#seeds} has the
+   *     peers
+   * @throws IOException with the message for the operator
+   */
+  public static void requireUpgradable(NodeOptions options) throws IOException {
+    World world = new SystemWorld();
+    OlderCluster.requireStopped(PaxosNode.withNodeId(options, world), world);
   }
 
   /** Returns whether the node of a data directory has joined a managed cluster. */

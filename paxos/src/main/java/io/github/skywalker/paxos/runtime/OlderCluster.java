@@ -68,7 +68,7 @@ public final class OlderCluster implements Admission, Network.Receiver {
    *
    * @throws IOException if the directory has an older format, and its cluster runs in such a format
    */
-  static void requireStopped(NodeOptions options, World world) throws IOException {
+  public static void requireStopped(NodeOptions options, World world) throws IOException {
     NodeMeta meta =
         options.storage() == NodeOptions.Storage.MEMORY
             ? null

@@ -117,6 +117,8 @@ public final class Server implements AutoCloseable {
                 + " belongs to a cluster with --join. Start the server with --join, and without"
                 + " --id, --members and --follow.");
       }
+      List<Member> peers = options.followed().isEmpty() ? options.members() : options.followed();
+      DataPaths.requireUpgradable(staticNode(options).seeds(peers).build());
       List<Database> databases = openAll(files, options.groups(), closer);
       LateGuard guard = new LateGuard();
       Node node = starter.start(nodeOptions(options, databases).backupGuard(guard).build());
@@ -190,6 +192,7 @@ public final class Server implements AutoCloseable {
       }
       if (origin.opensStaticGroups()) {
         identify(builder, options);
+        DataPaths.requireUpgradable(builder.build());
         for (int id = 0; id < origin.groups(); id++) {
           GroupOptions.Builder group = staticGroup(id);
           replicas.configure(group);
@@ -230,10 +233,11 @@ public final class Server implements AutoCloseable {
       NodeStarter starter)
       throws IOException {
     try (Closer closer = Closer.create()) {
-      List<Database> databases = openAll(files, name.groups(), closer);
       NodeOptions.Builder builder = commonOptions(options);
       name(builder, options, name);
       identify(builder, options);
+      DataPaths.requireUpgradable(builder.build());
+      List<Database> databases = openAll(files, name.groups(), closer);
       for (int id = 0; id < databases.size(); id++) {
         builder.group(staticGroup(id, databases, options).build());
       }
@@ -347,10 +351,16 @@ public final class Server implements AutoCloseable {
     options.retention().keptInstances().ifPresent(group::keptInstances);
   }
 
-  private static NodeOptions.Builder nodeOptions(ServerOptions options, List<Database> databases)
-      throws IOException {
+  /** Returns the options of a server with {@code --members}, without its groups. */
+  private static NodeOptions.Builder staticNode(ServerOptions options) throws IOException {
     NodeOptions.Builder builder = commonOptions(options).self(options.self());
     name(builder, options, new ClusterName(options.groups(), options.name()));
+    return builder;
+  }
+
+  private static NodeOptions.Builder nodeOptions(ServerOptions options, List<Database> databases)
+      throws IOException {
+    NodeOptions.Builder builder = staticNode(options);
     for (int group = 0; group < databases.size(); group++) {
       GroupOptions.Builder each = staticGroup(group, databases, options);
       if (options.followed().isEmpty()) {
