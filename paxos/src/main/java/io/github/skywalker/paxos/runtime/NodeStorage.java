@@ -173,7 +173,7 @@ public final class NodeStorage implements Closeable {
 
   /**
    * Gives a new directory the newest format, before its node founds a static group. Waits for the
-   * disk. Rule S4.
+   * disk. Rule S8.
    *
    * @return whether the format has changed
    */

@@ -240,7 +240,7 @@ public final class PeerAdmission implements Admission {
 
   /**
    * Whether this node takes a newer format over from a peer. An unknown founder of a static group
-   * may have chosen it alone, while other nodes still run the last release. Rule S4.
+   * may have chosen it alone, while other nodes still run the last release. Rule S8.
    */
   private boolean mayFollow(int node, int format) {
     return !directory.isFormatConfirmed()
