@@ -135,7 +135,7 @@ public final class MachineFeed {
                       && point.lastCall() <= storedUpTo
                       && storedUpTo <= point.instance());
     } catch (IOException failed) {
-      if (ProcessShortage.isCauseOf(failed)) {
+      if (ProcessShortage.lackedResource(failed).isPresent()) {
         throw failed;
       }
       log.warn("The feed is built from a checkpoint and the log: {}", failed.toString());

@@ -246,7 +246,9 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
       return; // The other end has closed the connection.
     }
     failing(reason);
-    if (reason.contains(Tls.ALERT)) {
+    // No type of exception marks an alert of the other end. Otherwise the server counts as
+    // refusing.
+    if (this instanceof OutgoingConnection && !Tls.isOwnRefusal(cause)) {
       reporter.refusedBy(party(), RefusalKind.OTHER_REASON, reason);
     } else {
       reporter.refused(party(), reason);

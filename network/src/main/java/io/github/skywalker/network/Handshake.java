@@ -8,9 +8,8 @@ import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Labels;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -62,11 +61,7 @@ final class Handshake {
 
   /** Returns the hash of a data id, which must stay secret from other clusters. */
   private static ByteString hash(byte[] dataId) {
-    try {
-      return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(dataId));
-    } catch (NoSuchAlgorithmException impossible) { // Every JVM has it.
-      throw new AssertionError(impossible);
-    }
+    return ByteString.copyFrom(Checksum.sha256().digest(dataId));
   }
 
   /** Returns the handshake message with which this node answers an admitted node. */

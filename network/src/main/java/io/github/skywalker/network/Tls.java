@@ -51,9 +51,6 @@ final class Tls implements AutoCloseable {
   private static final int MAX_THREADS = 2;
   private static final int IDLE_SECONDS = 10;
 
-  /** Part of the message of an exception, if the other end has reported the failure. */
-  static final String ALERT = "Received fatal alert";
-
   static final String PLAINTEXT = "it does not speak TLS";
   static final String EXPIRED = "its certificate has expired, or is not valid yet";
   static final String INVALID = "its certificate is not valid for this connection: ";
@@ -310,6 +307,19 @@ final class Tls implements AutoCloseable {
     } catch (CertificateException outOfTime) {
       return EXPIRED;
     }
+  }
+
+  /**
+   * Returns whether this end has found the fault: in the certificate or in the protocol of the
+   * other end.
+   */
+  static boolean isOwnRefusal(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException || cause instanceof NotSslRecordException) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the reason why TLS failed on a connection; null if the failure has another cause. */

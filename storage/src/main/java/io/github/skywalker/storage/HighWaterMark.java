@@ -108,12 +108,7 @@ final class HighWaterMark {
     boolean blank = true;
     for (int slot = 0; slot < 2; slot++) {
       ByteBuffer read = ByteBuffer.allocate(SLOT_BYTES);
-      try {
-        file.read(read, (long) slot * SLOT_BYTES);
-      } catch (DamagedException unreadable) {
-        blank = false;
-        continue;
-      }
+      file.read(read, (long) slot * SLOT_BYTES);
       read.flip();
       if (read.limit() < USED_BYTES + 4
           || read.getLong(0) != MAGIC

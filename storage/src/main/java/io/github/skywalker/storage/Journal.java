@@ -160,8 +160,8 @@ public final class Journal implements LogStore {
    * @param index stores the positions of records; closed with the journal
    * @param progress receives the number of bytes that were read, including those that are read to
    *     rebuild the index
-   * @throws DamagedException if no batch can be read, if the disk cannot read the end of the log,
-   *     or if the log belongs to another data directory
+   * @throws DamagedException if the log has no intact batch, or if the log belongs to another data
+   *     directory
    * @throws IOException if reading or writing fails
    */
   public static Journal open(
@@ -523,17 +523,7 @@ public final class Journal implements LogStore {
 
   @Override
   public @Nullable LogRecord state(int group) throws IOException {
-    while (true) {
-      RecordPosition place = index.state(group);
-      if (place == null) {
-        return null;
-      }
-      LogRecord record =
-          RecordReader.read(place, group, LogRecord.Kind.STATE, BatchFormat.STATE, 0);
-      if (record != null) {
-        return record;
-      }
-    }
+    return RecordReader.state(index, group);
   }
 
   @Override
@@ -548,17 +538,7 @@ public final class Journal implements LogStore {
 
   @Override
   public @Nullable LogRecord read(int group, long instance) throws IOException {
-    while (true) {
-      RecordPosition place = index.find(group, instance);
-      if (place == null) {
-        return null;
-      }
-      LogRecord record =
-          RecordReader.read(place, group, LogRecord.Kind.VALUE, BatchFormat.VALUE, instance);
-      if (record != null) {
-        return record;
-      }
-    }
+    return RecordReader.value(index, group, instance);
   }
 
   @Override

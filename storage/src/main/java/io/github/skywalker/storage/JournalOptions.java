@@ -23,13 +23,7 @@ public record JournalOptions(
 
   /** Creates options for a log of any size, in a directory that no other process can access. */
   public JournalOptions(int segmentBytes, long reserveBytes, boolean mustExist) {
-    this(segmentBytes, reserveBytes, mustExist, () -> {});
-  }
-
-  /** Creates options for a log of any size. */
-  public JournalOptions(
-      int segmentBytes, long reserveBytes, boolean mustExist, OwnershipCheck ownership) {
-    this(segmentBytes, reserveBytes, Long.MAX_VALUE, mustExist, ownership);
+    this(segmentBytes, reserveBytes, Long.MAX_VALUE, mustExist, () -> {});
   }
 
   /** Checks the parameters. */

@@ -178,7 +178,6 @@ final class LogRecovery {
    */
   void run(boolean mustExist) throws IOException {
     readAll();
-    checkFileBeginnings();
     runs = runsInUse();
     if (runs.isEmpty()) {
       checkMayBeEmpty(mustExist);
@@ -236,18 +235,6 @@ final class LogRecovery {
       scanAndReplay(each.getValue(), each.getKey(), each.getKey() >= needed);
     }
     replayNeeded(lastScan, last.getKey(), needed, lastContent);
-  }
-
-  /**
-   * Checks the files without a valid first batch: if such a beginning is unreadable, the log may
-   * have continued there.
-   */
-  private void checkFileBeginnings() throws IOException {
-    for (SegmentScan scan : scans) {
-      if (scan.runs().stream().noneMatch(run -> run.begin() == 0)) {
-        SegmentReplay.checkEndOfLog(scan.file(), 0);
-      }
-    }
   }
 
   /** Adds each batch of a needed segment to the index as soon as it is verified. */
@@ -419,7 +406,7 @@ final class LogRecovery {
 
   /** Checks for damage after the last valid batch, and determines the number of the next batch. */
   private void checkEnd(SegmentScan.Run last, AffectedGroups affected) throws IOException {
-    SegmentReplay.checkEndOfLog(last.file(), last.last().end());
+
     // The last write may be incomplete. Its batch is the one after the highest valid batch, or the
     // highest one with an intact header. All batches before it were synced.
     long torn = seen + 1;

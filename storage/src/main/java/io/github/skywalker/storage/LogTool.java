@@ -77,15 +77,10 @@ public final class LogTool {
    * #FAILED}.
    */
   public static void main(String[] arguments) {
-    System.exit(run(System.out, System.err, arguments));
+    System.exit(run("log-tool", System.out, System.err, List.of(arguments)));
   }
 
-  /** Runs the command, and returns its exit status. */
-  static int run(PrintStream out, PrintStream err, String... arguments) {
-    return run("log-tool", out, err, List.of(arguments));
-  }
-
-  /** Runs the command under another name, and returns its exit status. */
+  /** Runs the command under a name, and returns its exit status. */
   public static int run(String name, PrintStream out, PrintStream err, List<String> arguments) {
     LogTool tool = new LogTool(name, out);
     try {
@@ -105,7 +100,9 @@ public final class LogTool {
 
   private int run(Deque<String> arguments) throws IOException {
     String command = arguments.isEmpty() ? "" : arguments.removeFirst();
-    if (command.equals("--help") || command.equals("-h") || command.equals("help")) {
+    if (List.of("--help", "-h", "help").contains(command)
+        || arguments.contains("--help")
+        || arguments.contains("-h")) {
       out.print(HELP.replace("log-tool", name));
       return INTACT;
     }
@@ -119,10 +116,7 @@ public final class LogTool {
     }
     Path directory = null;
     for (String argument : arguments) {
-      if (argument.equals("--help") || argument.equals("-h")) {
-        out.print(HELP.replace("log-tool", name));
-        return INTACT;
-      } else if (command.equals("dump") && argument.startsWith("--group=")) {
+      if (command.equals("dump") && argument.startsWith("--group=")) {
         group = number(argument);
       } else if (command.equals("dump") && argument.startsWith("--bytes=")) {
         shownBytes = number(argument);

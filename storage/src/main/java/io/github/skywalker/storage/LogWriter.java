@@ -209,9 +209,7 @@ public final class LogWriter implements AutoCloseable {
     loop.execute(
         () -> {
           lossUpTo = Math.max(lossUpTo, lastBatch);
-          if (retry != null || busy.compareAndSet(false, true)) {
-            write();
-          }
+          writeUnlessBusy();
         });
   }
 
@@ -220,9 +218,7 @@ public final class LogWriter implements AutoCloseable {
     loop.execute(
         () -> {
           stopReason = why;
-          if (retry != null || busy.compareAndSet(false, true)) {
-            write();
-          }
+          writeUnlessBusy();
         });
   }
 
@@ -270,10 +266,14 @@ public final class LogWriter implements AutoCloseable {
     loop.execute(
         () -> {
           whenClosed = done;
-          if (retry != null || busy.compareAndSet(false, true)) {
-            write();
-          }
+          writeUnlessBusy();
         });
+  }
+
+  private void writeUnlessBusy() {
+    if (retry != null || busy.compareAndSet(false, true)) {
+      write();
+    }
   }
 
   @NotInlined

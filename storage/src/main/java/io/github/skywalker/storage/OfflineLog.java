@@ -48,7 +48,9 @@ public final class OfflineLog implements Closeable {
     lock = lock(directory.resolve(NodeDirectory.LOCK));
     try {
       meta = readMeta();
-      files.addAll(SegmentFile.findAll(disk, logDirectory(), open));
+      if (disk.exists(logDirectory())) {
+        files.addAll(SegmentFile.find(logDirectory(), disk.list(logDirectory()), open));
+      }
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -114,8 +116,7 @@ public final class OfflineLog implements Closeable {
     if (meta.hasLog() && files.isEmpty()) {
       throw SegmentFile.missing(logDirectory());
     }
-    HighWaterMark.@Nullable SyncedBatch reached =
-        disk.exists(logDirectory()) ? HighWaterMark.read(disk, logDirectory(), hash) : null;
+    HighWaterMark.@Nullable SyncedBatch reached = HighWaterMark.read(disk, logDirectory(), hash);
     LogRecovery recovery =
         new LogRecovery(
             logDirectory(), files, hash, reached, Progress.silent(), index, segmentPositions);

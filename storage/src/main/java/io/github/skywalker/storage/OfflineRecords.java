@@ -43,10 +43,7 @@ public final class OfflineRecords {
    * @throws DamagedException if the record can no longer be read
    */
   public @Nullable LogRecord state(int group) throws IOException {
-    RecordPosition place = index.state(group);
-    return place == null
-        ? null
-        : RecordReader.read(place, group, LogRecord.Kind.STATE, BatchFormat.STATE, 0);
+    return RecordReader.state(index, group);
   }
 
   /** Returns the highest instance with a value of the group; 0 if there is none. */
@@ -65,9 +62,6 @@ public final class OfflineRecords {
    * @throws DamagedException if the record can no longer be read
    */
   public @Nullable LogRecord read(int group, long instance) throws IOException {
-    RecordPosition place = index.find(group, instance);
-    return place == null
-        ? null
-        : RecordReader.read(place, group, LogRecord.Kind.VALUE, BatchFormat.VALUE, instance);
+    return RecordReader.value(index, group, instance);
   }
 }

@@ -170,7 +170,7 @@ final class Reclaimer {
       }
       RecordPosition state = index.state(group);
       if (state != null && state.segment() == segment) {
-        bytes += copy(state, group, LogRecord.Kind.STATE, BatchFormat.STATE, 0, copies);
+        bytes += copy(state, group, LogRecord.Kind.STATE, 0, copies);
       }
       return bytes;
     }
@@ -181,18 +181,17 @@ final class Reclaimer {
       if (newest == null || newest.segment() != segment || newest.offset() != offset) {
         return 0;
       }
-      return copy(newest, group, LogRecord.Kind.VALUE, BatchFormat.VALUE, instance, copies);
+      return copy(newest, group, LogRecord.Kind.VALUE, instance, copies);
     }
 
     private int copy(
         RecordPosition position,
         int group,
         LogRecord.Kind kind,
-        int code,
         long instance,
         List<LogRecord> copies)
         throws IOException {
-      LogRecord record = RecordReader.read(position, group, kind, code, instance);
+      LogRecord record = RecordReader.read(position, group, kind, instance);
       if (record != null) {
         copies.add(record);
       }

@@ -11,17 +11,38 @@ final class RecordReader {
 
   private RecordReader() {}
 
+  /** Returns the newest state of a group; null if it has none. */
+  static @Nullable LogRecord state(JournalIndex index, int group) throws IOException {
+    return newest(index, group, LogRecord.Kind.STATE, 0);
+  }
+
+  /** Returns the newest value record of an instance; null if there is none. */
+  static @Nullable LogRecord value(JournalIndex index, int group, long instance)
+      throws IOException {
+    return newest(index, group, LogRecord.Kind.VALUE, instance);
+  }
+
+  private static @Nullable LogRecord newest(
+      JournalIndex index, int group, LogRecord.Kind kind, long instance) throws IOException {
+    while (true) {
+      RecordPosition place =
+          kind == LogRecord.Kind.STATE ? index.state(group) : index.find(group, instance);
+      LogRecord record = place == null ? null : read(place, group, kind, instance);
+      if (place == null || record != null) {
+        return record;
+      }
+    }
+  }
+
   /**
    * Reads a record.
    *
-   * @param code the code of the record's kind on disk
    * @return null if the segment was retired in the meantime, so that its file may contain other
    *     records
    * @throws DamagedException if the record is not there
    */
   static @Nullable LogRecord read(
-      RecordPosition place, int group, LogRecord.Kind kind, int code, long instance)
-      throws IOException {
+      RecordPosition place, int group, LogRecord.Kind kind, long instance) throws IOException {
     Segment segment = place.segment();
     ByteBuffer bytes = ByteBuffer.allocate(place.length());
     try {
@@ -33,7 +54,7 @@ final class RecordReader {
       throw e;
     }
     bytes.flip();
-    if (isRecord(bytes, place, segment.base(), group, code, instance)) {
+    if (isRecord(bytes, place, segment.base(), group, BatchFormat.code(kind), instance)) {
       int checksum = bytes.getInt(0) ^ BatchFormat.salt(segment.base());
       return new LogRecord(
           group, kind, instance, BatchFormat.head(bytes, 0), BatchFormat.body(bytes, 0), checksum);

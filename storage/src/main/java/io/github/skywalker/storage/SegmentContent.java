@@ -9,8 +9,6 @@ import java.util.BitSet;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The bytes of a segment file, of which at most 1 MiB is in memory. They are read in chunks.
@@ -30,8 +28,6 @@ final class SegmentContent {
 
   static final int CHUNK_BYTES = 256 << 10;
   static final int CHUNKS_IN_MEMORY = 4;
-
-  private static final Logger log = LoggerFactory.getLogger(SegmentContent.class);
 
   private final String name;
   private final int length;
@@ -59,36 +55,9 @@ final class SegmentContent {
     return of(file, file.capacity());
   }
 
-  /**
-   * Returns the first bytes of a file. Replaces pages that the disk cannot read by zeros. So their
-   * batches count as damaged, and all others can be used.
-   */
+  /** Returns the first bytes of a file. */
   static SegmentContent of(SegmentFile file, int length) {
-    return new SegmentContent(file.toString(), length, (into, at) -> read(file, into, at));
-  }
-
-  private static void read(SegmentFile file, ByteBuffer into, int offset) throws IOException {
-    int bytes = into.remaining();
-    try {
-      file.read(into, offset);
-    } catch (DamagedException unreadable) {
-      log.warn(
-          "{} The batches in this part of the file count as damaged.", unreadable.getMessage());
-      readPageByPage(file, into, offset, bytes);
-    }
-  }
-
-  private static void readPageByPage(SegmentFile file, ByteBuffer into, int offset, int bytes)
-      throws IOException {
-    for (int at = 0; at < bytes; at += Disk.PAGE_BYTES) {
-      into.limit(Math.min(bytes, at + Disk.PAGE_BYTES)).position(at);
-      try {
-        file.read(into, (long) offset + at);
-      } catch (DamagedException unreadable) {
-        into.position(at).put(new byte[into.limit() - at]);
-        file.noteUnreadable(offset + into.limit());
-      }
-    }
+    return new SegmentContent(file.toString(), length, file::read);
   }
 
   int length() {

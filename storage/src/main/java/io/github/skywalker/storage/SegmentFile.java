@@ -54,9 +54,6 @@ final class SegmentFile implements Disk.DiskFile {
   /** See {@link #isSecured}. Thread: log writer. */
   private int securedUpTo;
 
-  /** The end of the last page that the disk could not read; 0 if there was none. */
-  private volatile int unreadableUpTo;
-
   /** Keeps the file open; null if the file is opened for each use. Guarded by `this`. */
   private OpenFiles.@Nullable Use kept;
 
@@ -150,20 +147,6 @@ final class SegmentFile implements Disk.DiskFile {
     return capacity;
   }
 
-  /**
-   * Records that the disk could not read a page.
-   *
-   * @param end the offset of the end of that page
-   */
-  void noteUnreadable(int end) {
-    unreadableUpTo = Math.max(unreadableUpTo, end);
-  }
-
-  /** Returns whether a page after this offset could not be read. */
-  boolean isUnreadableAfter(int offset) {
-    return unreadableUpTo > offset;
-  }
-
   /** Returns whether anything was ever written to the file. */
   boolean hasBlocks() {
     return filled > 0;
@@ -230,11 +213,6 @@ final class SegmentFile implements Disk.DiskFile {
       filled = to;
     }
     recentBatchBytes += (end - from - recentBatchBytes) / 8;
-  }
-
-  /** Returns the segment files of a log, sorted by name; empty if the directory does not exist. */
-  static List<SegmentFile> findAll(Disk disk, Path directory, OpenFiles files) throws IOException {
-    return disk.exists(directory) ? find(directory, disk.list(directory), files) : List.of();
   }
 
   /** Returns the segment files among these names in a directory. */

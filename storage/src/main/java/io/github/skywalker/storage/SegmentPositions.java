@@ -1,6 +1,7 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -249,9 +250,7 @@ final class SegmentPositions {
       summary.putInt(entryChecksums[i]);
     }
     int end = summary.position();
-    CRC32C crc = new CRC32C();
-    crc.update(summary.array(), 0, end);
-    summary.putInt((int) crc.getValue());
+    summary.putInt(Checksum.of(summary.array(), end));
     return Arrays.copyOf(summary.array(), summary.position());
   }
 

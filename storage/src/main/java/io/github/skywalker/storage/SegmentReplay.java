@@ -2,7 +2,6 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,36 +18,6 @@ final class SegmentReplay {
   }
 
   private SegmentReplay() {}
-
-  /**
-   * Refuses a log whose end cannot be read. This is not an incomplete last write: several batches
-   * may have been there, and all but one were synced.
-   *
-   * @param file the file with the newest batch, or a file that may contain newer ones
-   * @param end the offset after that batch; 0 if the file has no valid first batch
-   */
-  static void checkEndOfLog(SegmentFile file, int end) throws IOException {
-    if (!file.isUnreadableAfter(end)) {
-      return;
-    }
-    boolean mayContinue;
-    try {
-      ByteBuffer next = ByteBuffer.allocate(Long.BYTES);
-      file.read(next, end);
-      mayContinue = next.getLong(0) == BatchFormat.MAGIC;
-    } catch (DamagedException unreadable) {
-      mayContinue = true;
-    }
-    if (mayContinue) {
-      throw new DamagedException(
-          file
-              + " cannot be read after offset "
-              + end
-              + ". The newest records may have been there, so no group of this node may vote."
-              + " Nothing was changed. Repair the disk, or replace the node by a new one with a new"
-              + " id and an empty data directory.");
-    }
-  }
 
   /** Passes all records of an intact batch to a visitor. */
   static void records(SegmentContent content, BatchFormat.Header batch, Visitor visitor)

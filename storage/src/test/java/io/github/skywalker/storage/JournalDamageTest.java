@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.simulation.CrashDisk;
@@ -18,7 +19,6 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.MemoryIndex;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -487,92 +487,27 @@ class JournalDamageTest {
   }
 
   @Test
-  void anUnreadablePageAffectsOnlyItsGroups() throws IOException {
-    Set<Integer> lost = groupsOfTheSecondPage();
-    fixture.disk.setCorruption(unreadable(fixture.segments().get(0), 4096));
-    Journal opened = fixture.open();
-    assertEquals(lost, opened.damage().keySet());
-    write(opened, value(1, 2, "goes on"));
-    opened.close();
+  void aFailedReadStopsTheStartAndIsNoDamage() throws IOException {
+    filled().close();
+    for (Path file : List.of(fixture.segments().get(0), JournalFixture.DIRECTORY.resolve("mark"))) {
+      fixture.disk.setCorruption(unreadable(file, 0));
+      assertThrowsExactly(IOException.class, fixture::open);
+    }
     fixture.disk.setCorruption(new DiskCorruption() {});
-    assertEquals(Map.of(), fixture.open().damage());
-  }
-
-  @Test
-  void anUnreadablePageOfAFreeFileAffectsNoGroup() throws IOException {
-    filled().close();
-    List<Path> files = fixture.segments();
-    Path free = files.get(files.size() - 1);
-    assertEquals(List.of(), fixture.batches(free));
-    fixture.disk.setCorruption(unreadable(free, Disk.PAGE_BYTES));
     Journal opened = fixture.open();
     assertEquals(Map.of(), opened.damage());
     assertFilled(opened);
-  }
-
-  /** The log may have continued in this file just before the power failure, with synced batches. */
-  @Test
-  void aFileWithAnUnreadableBeginningMayBeTheNewestOne() throws IOException {
-    fixture.segmentBytes = 64 << 10;
-    Journal journal = fixture.open();
-    for (int i = 1; fixture.segments().stream().filter(this::holdsBatches).count() < 2; i++) {
-      write(journal, value(i, 1, "v".repeat(1_000)));
-    }
-    fixture.disk.kill();
-    fixture.background.drop();
-    Path newest = fixture.segments().stream().filter(this::holdsBatches).reduce((a, b) -> b).get();
-    fixture.disk.setCorruption(unreadable(newest, 0));
-    DamagedException e = assertThrows(DamagedException.class, fixture::open);
-    assertTrue(e.getMessage().contains("The newest records"), e.getMessage());
-  }
-
-  private boolean holdsBatches(Path file) {
-    try {
-      return !fixture.batches(file).isEmpty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Test
-  void anUnreadableHighWaterMarkIsIgnored() throws IOException {
-    filled().close();
-    fixture.disk.setCorruption(unreadable(JournalFixture.DIRECTORY.resolve("mark"), 0));
-    Journal opened = fixture.open();
-    assertEquals(Map.of(), opened.damage());
-    assertFilled(opened);
-  }
-
-  /** Several batches may have been there, and all but the last one were synced. */
-  @Test
-  void anUnreadableLastPageIsDamageAndNotAnIncompleteWrite() throws IOException {
-    fixture.segmentBytes = 64 << 10;
-    Journal journal = fixture.open();
-    for (int i = 1; i <= 100; i++) {
-      write(journal, value(i, 1, "v"));
-    }
-    fixture.disk.kill();
-    fixture.background.drop();
-    Path file = fixture.segments().get(0);
-    List<BatchFormat.Header> batches = fixture.batches(file);
-    int last = batches.get(batches.size() - 1).offset() & -Disk.PAGE_BYTES;
-    assertTrue(batches.get(batches.size() - 10).offset() > last);
-    fixture.disk.setCorruption(unreadable(file, last));
-    DamagedException e = assertThrows(DamagedException.class, fixture::open);
-    assertTrue(e.getMessage().contains("The newest records"), e.getMessage());
-    fixture.disk.setCorruption(unreadable(file, last + 4 * Disk.PAGE_BYTES));
-    assertEquals(Map.of(), fixture.open().damage());
   }
 
   /** Returns an error that makes one page unreadable. */
   private static DiskCorruption unreadable(Path file, int page) {
     return new DiskCorruption() {
       @Override
-      public @Nullable Misread read(FileRange meant) throws DamagedException {
+      public @Nullable Misread read(FileRange meant) throws IOException {
         if (meant.file().equals(file)
             && meant.position() < page + Disk.PAGE_BYTES
             && meant.position() + meant.length() > page) {
-          throw new DamagedException(file + " cannot be read");
+          throw new IOException(file + " cannot be read");
         }
         return null;
       }

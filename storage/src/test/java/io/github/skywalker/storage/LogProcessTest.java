@@ -77,7 +77,10 @@ class LogProcessTest {
   private static void verify(Path data) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
-    assertEquals(LogTool.INTACT, LogTool.run(out, out, "verify", data.toString()), said::toString);
+    assertEquals(
+        LogTool.INTACT,
+        LogTool.run("log-tool", out, out, List.of("verify", data.toString())),
+        said::toString);
   }
 
   /** Checks that all values that were acknowledged and not cleaned are in the log. */
@@ -192,25 +195,23 @@ class LogProcessTest {
 
   /** The log reads when it copies needed records of old segments, and when it is opened. */
   @Test
-  void anIoErrorAtAReadDoesNotStopTheLog() throws Exception {
+  void anIoErrorAtAReadStopsTheLogAndLosesNothing() throws Exception {
     assumeTrue(mayTrace(), "strace is not there, or may not be used");
     Path data = Files.createDirectory(directory.resolve("data"));
     Path trace = directory.resolve("trace");
-    for (String when : List.of("1+", "1")) {
-      List<String> strace = new ArrayList<>(List.of("strace", "-f", "-qq", "-o", trace.toString()));
-      strace.addAll(List.of("-e", "trace=pread64", "-e", "inject=pread64:error=EIO:when=" + when));
-      for (int file = 0; file < 20; file++) {
-        String name = String.format(Locale.ROOT, "log/%08d.segment", file);
-        strace.addAll(List.of("-P", data.resolve(name).toString()));
-      }
-      Process process = LogProcess.start(strace, data, 0, VALUE_BYTES, 1_000, 50);
-      try (BufferedReader said = process.inputReader(UTF_8)) {
-        assertEquals("", LogProcess.follow(said, acknowledged, Integer.MAX_VALUE));
-      }
-      assertEquals(0, process.waitFor());
-      assertTrue(Files.readString(trace).contains("INJECTED"), "no read has failed");
-      check(data, VALUE_BYTES);
+    List<String> strace = new ArrayList<>(List.of("strace", "-f", "-qq", "-o", trace.toString()));
+    strace.addAll(List.of("-e", "trace=pread64", "-e", "inject=pread64:error=EIO:when=1"));
+    for (int file = 0; file < 20; file++) {
+      String name = String.format(Locale.ROOT, "log/%08d.segment", file);
+      strace.addAll(List.of("-P", data.resolve(name).toString()));
     }
+    Process process = LogProcess.start(strace, data, 0, VALUE_BYTES, 1_000, 50);
+    try (BufferedReader said = process.inputReader(UTF_8)) {
+      String failure = LogProcess.follow(said, acknowledged, Integer.MAX_VALUE);
+      assertTrue(failure.contains("cannot be read at offset"), failure);
+    }
+    process.waitFor();
+    check(data, VALUE_BYTES);
   }
 
   private static boolean mayTrace() throws InterruptedException {

@@ -54,7 +54,10 @@ class LogToolTest {
     out.reset();
     err.reset();
     return LogTool.run(
-        new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), arguments);
+        "log-tool",
+        new PrintStream(out, true, UTF_8),
+        new PrintStream(err, true, UTF_8),
+        List.of(arguments));
   }
 
   private String out() {

@@ -57,7 +57,8 @@ public final class RealNode implements Closeable {
               disk,
               directory.logDirectory(),
               directory.dataId(),
-              new JournalOptions(SEGMENT_BYTES, 0, directory.hasLog(), directory::checkOwned),
+              new JournalOptions(
+                  SEGMENT_BYTES, 0, Long.MAX_VALUE, directory.hasLog(), directory::checkOwned),
               background,
               index,
               Progress.silent());

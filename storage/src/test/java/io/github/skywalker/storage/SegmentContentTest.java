@@ -10,16 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.simulation.DiskCorruption;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the reading of segments that are larger than their part in memory. */
@@ -54,7 +51,7 @@ class SegmentContentTest {
   }
 
   @Test
-  void anUnreadablePageInALaterChunkAffectsOnlyItsGroup() throws IOException {
+  void aDamagedPageInALaterChunkAffectsOnlyItsGroup() throws IOException {
     JournalFixture fixture = new JournalFixture(1);
     fixture.segmentBytes = 8 * CHUNK_BYTES;
     try (Journal journal = fixture.open()) {
@@ -62,37 +59,13 @@ class SegmentContentTest {
         write(journal, value(group, 1, "v".repeat(CHUNK_BYTES)));
       }
     }
-    makeUnreadable(fixture, 5 * CHUNK_BYTES + 2 * Disk.PAGE_BYTES);
+    fixture.disk.damage(
+        fixture.segments().get(0),
+        bytes -> {
+          bytes[5 * CHUNK_BYTES + 2 * Disk.PAGE_BYTES] ^= 1;
+          return bytes;
+        });
 
     assertEquals(Set.of(5), fixture.open().damage().keySet());
-  }
-
-  @Test
-  void anUnreadableEndOfTheLogInALaterChunkIsRefused() throws IOException {
-    JournalFixture fixture = new JournalFixture(1);
-    fixture.segmentBytes = 8 * CHUNK_BYTES;
-    Journal journal = fixture.open();
-    write(journal, value(0, 1, "v".repeat(5 * CHUNK_BYTES)));
-    write(journal, value(0, 2, "v".repeat(CHUNK_BYTES)));
-    makeUnreadable(fixture, 5 * CHUNK_BYTES + 2 * Disk.PAGE_BYTES);
-
-    DamagedException e = assertThrows(DamagedException.class, fixture::crashAndOpen);
-    assertTrue(e.getMessage().contains("The newest records"), e.getMessage());
-  }
-
-  private static void makeUnreadable(JournalFixture fixture, int offset) throws IOException {
-    Path file = fixture.segments().get(0);
-    fixture.disk.setCorruption(
-        new DiskCorruption() {
-          @Override
-          public @Nullable Misread read(FileRange meant) throws DamagedException {
-            if (meant.file().equals(file)
-                && meant.position() <= offset
-                && meant.position() + meant.length() > offset) {
-              throw new DamagedException(file + " cannot be read");
-            }
-            return null;
-          }
-        });
   }
 }

@@ -1,8 +1,10 @@
 package io.github.skywalker.util;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
-/** The CRC32C of arrays. */
+/** Checksums and hashes. */
 public final class Checksum {
 
   private Checksum() {}
@@ -17,5 +19,14 @@ public final class Checksum {
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, length);
     return (int) crc.getValue();
+  }
+
+  /** Returns a new digest for SHA-256. */
+  public static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError("Each Java runtime has SHA-256", impossible);
+    }
   }
 }

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,6 +24,9 @@ public final class Descriptors {
 
   private static final String TABLE_LINE = "FDSize:";
   private static final String LIMIT = limit();
+
+  /** A failed call may have needed several descriptors, and others may have been closed since. */
+  private static final int FEW = 16;
 
   private Descriptors() {}
 
@@ -57,7 +62,7 @@ public final class Descriptors {
         return open.count() > most;
       }
     } catch (IOException | UncheckedIOException unknown) {
-      return isExhaustion(unknown);
+      return areExhausted();
     }
   }
 
@@ -94,7 +99,7 @@ public final class Descriptors {
    *     left
    */
   public static IOException explain(Object what, IOException error) {
-    if (error instanceof NoDescriptorException || !isExhaustion(error)) {
+    if (error instanceof NoDescriptorException || namesItsCause(error) || !areExhausted()) {
       return error;
     }
     return new NoDescriptorException(
@@ -106,21 +111,28 @@ public final class Descriptors {
         error);
   }
 
-  /**
-   * Whether an error was caused by a lack of file descriptors. In English, the error text states
-   * this cause. For other languages, the method checks whether the process can still open a file.
-   */
-  public static boolean isExhaustion(Throwable error) {
-    if (String.valueOf(error.getMessage()).contains("Too many open files")) {
-      return true;
-    }
+  private static boolean namesItsCause(IOException error) {
+    return error instanceof FileSystemException && error.getClass() != FileSystemException.class;
+  }
+
+  /** Returns whether the process can open at most a few further files. Call it after an error. */
+  public static boolean areExhausted() {
     try {
-      Files.newByteChannel(Path.of("/")).close();
+      hold(FEW);
       return false;
     } catch (AccessDeniedException | NoSuchFileException otherCause) {
       return false; // Windows opens no directory as a file, and a sandbox may hide the root.
     } catch (IOException none) {
       return true;
+    }
+  }
+
+  @SuppressWarnings("try") // The channels are only held.
+  private static void hold(int count) throws IOException {
+    if (count > 0) {
+      try (Channel held = Files.newByteChannel(Path.of("/"))) {
+        hold(count - 1);
+      }
     }
   }
 }

@@ -4,8 +4,6 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -25,6 +23,8 @@ public final class ExceptionText {
 
   private static final int MAX_CAUSES = 10;
 
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
   private static final String OPENING = " with the message \"";
 
   /**
@@ -33,28 +33,6 @@ public final class ExceptionText {
    */
   static final Pattern MESSAGE =
       Pattern.compile(OPENING + "((?:(?!" + OPENING + ")[^\"\\\\\\n]|\\\\[\"\\\\])*+)\"");
-
-  /**
-   * The words for a shortage of the process, each with the resource that is lacking. Java and
-   * native libraries pass these errors of the system on only as text.
-   */
-  private static final Map<String, String> RESOURCES =
-      Map.of(
-          "Too many open files", "open files",
-          "NoDescriptorException", "open files",
-          "Cannot allocate memory", "memory",
-          "Out of memory", "memory",
-          "Resource temporarily unavailable", "threads or the lock of a file",
-          "Permission denied", "permissions",
-          "Operation not permitted", "permissions",
-          "Access is denied", "permissions",
-          "AccessDeniedException", "permissions");
-
-  private static final Pattern SHORTAGE = Pattern.compile(String.join("|", RESOURCES.keySet()));
-
-  /** A full disk is no {@link ProcessShortage}, because the storage has its own remedy for it. */
-  private static final Pattern FULL_DISK =
-      Pattern.compile("No space left on device|Disk quota exceeded");
 
   private ExceptionText() {}
 
@@ -100,16 +78,12 @@ public final class ExceptionText {
    * sequences to the operator's terminal. Also bounds the length.
    */
   public static String line(String text) {
-    StringBuilder escaped = new StringBuilder();
-    for (int i = 0; i < text.length() && escaped.length() <= MAX_CHARACTERS; i++) {
-      char next = text.charAt(i);
-      if (Character.isISOControl(next)) {
-        escaped.append("\\x").append(HexFormat.of().toHexDigits((byte) next));
-      } else {
-        escaped.append(next);
-      }
-    }
-    return truncate(escaped.toString(), MAX_CHARACTERS, "...");
+    String escaped =
+        CONTROL
+            .matcher(truncate(text, MAX_CHARACTERS, "..."))
+            .replaceAll(
+                found -> "\\\\x" + HexFormat.of().toHexDigits((byte) found.group().charAt(0)));
+    return truncate(escaped, MAX_CHARACTERS, "...");
   }
 
   private static String truncate(String text, int max, String mark) {
@@ -119,25 +93,6 @@ public final class ExceptionText {
   /** Returns the quotation of an exception. */
   public static String quote(Throwable thrown) {
     return quote(of(thrown));
-  }
-
-  /** Returns the words of a message that name a shortage. They contain no data of users. */
-  static Optional<String> shortageIn(String message) {
-    return SHORTAGE.matcher(message).results().findFirst().map(MatchResult::group);
-  }
-
-  /**
-   * Returns the resource, such as "open files", whose lack an exception or one of its causes names
-   * in its class or message.
-   */
-  public static Optional<String> lackedResource(Throwable thrown) {
-    return chainOf(thrown).stream().flatMap(cause -> resourceIn(of(cause)).stream()).findFirst();
-  }
-
-  private static Optional<String> resourceIn(String text) {
-    return FULL_DISK.matcher(text).find()
-        ? Optional.of("disk space")
-        : shortageIn(text).map(RESOURCES::get);
   }
 
   /** Returns an exception and its first causes, which may form a cycle. */
@@ -182,14 +137,8 @@ public final class ExceptionText {
     return OPENING + message.stripTrailing().replaceAll("[\"\\\\]", "\\\\$0") + '"';
   }
 
-  /** Returns false if a text has no quotation. Faster than a search with {@link #MESSAGE}. */
-  static boolean hasQuotation(String text) {
-    return text.contains(OPENING);
-  }
-
-  /** Returns the message in the last group of a match of {@link #MESSAGE}. */
-  static String messageOf(MatchResult found) {
-    return found.group(found.groupCount()).replaceAll("\\\\([\"\\\\])", "$1");
+  private static String messageOf(MatchResult found) {
+    return found.group(1).replaceAll("\\\\([\"\\\\])", "$1");
   }
 
   private static String replaceMessages(String text, UnaryOperator<String> replacement) {
@@ -198,10 +147,9 @@ public final class ExceptionText {
         .replaceAll(found -> Matcher.quoteReplacement(replacement.apply(messageOf(found))));
   }
 
-  /** Leaves of each quotation the class, and a shortage that the message names. */
+  /** Leaves of each quotation only the class. */
   public static String withoutMessages(String text) {
-    return replaceMessages(
-        text, message -> shortageIn(message).map(words -> " (" + words + ")").orElse(""));
+    return MESSAGE.matcher(text).replaceAll("");
   }
 
   /** Writes each quotation as Java does. The messages cannot be hidden after that. */

@@ -39,14 +39,6 @@ final class ExceptionTextTest {
   }
 
   @Test
-  void aHiddenMessageStillNamesItsShortage() {
-    String text = ExceptionText.quote(new IllegalStateException("secret: Too many open files"));
-    assertEquals(
-        "java.lang.IllegalStateException (Too many open files)",
-        ExceptionText.withoutMessages(text));
-  }
-
-  @Test
   void aQuotationIsShownWithItsMessageOrOnlyAsItsClass() {
     String text = "failed: " + ExceptionText.quote(new IllegalStateException("a[0]")) + ", at 5";
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import org.junit.jupiter.api.Test;
 
 final class ProcessShortageTest {
@@ -23,8 +24,16 @@ final class ProcessShortageTest {
 
   @Test
   void theCausesDecideIfAMessageThrows() {
-    assertTrue(ProcessShortage.isCauseOf(new Unprintable(new IOException("Too many open files"))));
+    assertTrue(
+        ProcessShortage.isCauseOf(new Unprintable(new java.nio.file.AccessDeniedException("a"))));
     assertFalse(ProcessShortage.isCauseOf(new Unprintable(new IOException("Input/output error"))));
+  }
+
+  @Test
+  void theTextOfAnExceptionDecidesNothing() {
+    assertFalse(ProcessShortage.isCauseOf(new IllegalStateException("Permission denied for Ada")));
+    assertTrue(
+        ProcessShortage.isCauseOf(new FileSystemException("a", null, "Zu viele offene Dateien")));
   }
 
   private static final class AccessDeniedException extends RuntimeException {

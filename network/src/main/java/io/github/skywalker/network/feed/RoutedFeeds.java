@@ -9,11 +9,10 @@ import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,11 +70,7 @@ public final class RoutedFeeds implements Feeds {
 
   /** Groups store the result, so the function must never change. The result is never 0. */
   private static long ownerOf(byte[] key) {
-    try {
-      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key)).getLong() | 1;
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("Each JVM has SHA-256", impossible);
-    }
+    return ByteBuffer.wrap(Checksum.sha256().digest(key)).getLong() | 1;
   }
 
   private GroupFeed group(GroupFinder group) {

@@ -127,11 +127,8 @@ public final class NodeStorage implements Closeable {
           Integer.MAX_VALUE);
       directory.requireRole(options.witness());
       CheckpointCopies copies =
-          CheckpointCopies.open(
-              world.disk(),
-              options.dataDirectory(),
-              () -> directory.finalizedFormat() >= CheckpointCopies.FORMAT,
-              labels);
+          CheckpointCopies.open(world.disk(), options.dataDirectory(), labels);
+
       LogStore store = openLog(options, world, directory, background);
       try {
         directory.noteLog();

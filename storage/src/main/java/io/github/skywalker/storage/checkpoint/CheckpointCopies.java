@@ -19,7 +19,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointCopies {
   /** The name of the file in the data directory. */
   public static final String FILE = "checkpoint-copies";
-
-  /** The first format of a data directory that may have the file. */
-  public static final int FORMAT = 7;
 
   /** The file is written anew when its outdated records exceed both this size and the others. */
   static final int LEAST_OUTDATED_BYTES = 256 << 10;
@@ -80,7 +76,7 @@ public final class CheckpointCopies {
   final Labels labels;
   private final Path dataDirectory;
   private final Path path;
-  private final BooleanSupplier isAllowed;
+  private final boolean isAllowed;
   private final Map<Integer, Position> positions = new ConcurrentHashMap<>();
   private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
 
@@ -93,8 +89,7 @@ public final class CheckpointCopies {
   /** Whether a write has failed, so that the disk may have another header or file name. */
   private volatile boolean isUncertain;
 
-  private CheckpointCopies(
-      Disk disk, Path dataDirectory, BooleanSupplier isAllowed, Labels labels) {
+  private CheckpointCopies(Disk disk, Path dataDirectory, boolean isAllowed, Labels labels) {
     this.disk = disk;
     this.labels = labels;
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
@@ -104,17 +99,13 @@ public final class CheckpointCopies {
 
   /** Returns an instance for a directory that has no copies and gets none, such as a backup. */
   static CheckpointCopies none(Disk disk, Path directory) {
-    return new CheckpointCopies(disk, directory, () -> false, Labels.NONE);
+    return new CheckpointCopies(disk, directory, false, Labels.NONE);
   }
 
-  /**
-   * Reads the file, and restores the checkpoints whose own files are incomplete.
-   *
-   * @param isAllowed returns whether the data directory has reached {@link #FORMAT}
-   */
-  public static CheckpointCopies open(
-      Disk disk, Path dataDirectory, BooleanSupplier isAllowed, Labels labels) throws IOException {
-    CheckpointCopies copies = new CheckpointCopies(disk, dataDirectory, isAllowed, labels);
+  /** Reads the file, and restores the checkpoints whose own files are incomplete. */
+  public static CheckpointCopies open(Disk disk, Path dataDirectory, Labels labels)
+      throws IOException {
+    CheckpointCopies copies = new CheckpointCopies(disk, dataDirectory, true, labels);
     copies.deleteTemporaryFile();
     if (!copies.load()) {
       for (int group : GroupCheckpoints.groups(disk, dataDirectory)) {
@@ -151,7 +142,7 @@ public final class CheckpointCopies {
   }
 
   boolean isAllowed() {
-    return isAllowed.getAsBoolean();
+    return isAllowed;
   }
 
   /** Returns the instance of a group's copy; 0 if it has none. */

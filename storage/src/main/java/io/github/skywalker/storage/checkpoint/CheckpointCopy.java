@@ -126,15 +126,9 @@ record CheckpointCopy(CheckpointManifest manifest, Map<String, byte[]> files) {
   /** Returns whether a directory has all files with this content. */
   boolean isIn(Disk disk, Path directory) throws IOException {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      if (!CheckpointFiles.isRegularFile(disk, directory, file.getKey())) {
-        return false;
-      }
-      try {
-        byte[] found = DurableFiles.read(disk, directory.resolve(file.getKey()));
-        if (!Arrays.equals(found, file.getValue())) {
-          return false;
-        }
-      } catch (DamagedException unreadable) {
+      Path path = directory.resolve(file.getKey());
+      if (!CheckpointFiles.isRegularFile(disk, directory, file.getKey())
+          || !Arrays.equals(DurableFiles.read(disk, path), file.getValue())) {
         return false;
       }
     }

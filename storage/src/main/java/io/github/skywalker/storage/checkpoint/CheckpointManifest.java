@@ -3,11 +3,10 @@ package io.github.skywalker.storage.checkpoint;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.ExceptionText;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -169,42 +168,41 @@ public record CheckpointManifest(int group, long instance, byte[] state, List<It
     if (end < Long.BYTES || Checksum.of(bytes, end) != ByteBuffer.wrap(bytes).getInt(end)) {
       throw new DamagedException("The manifest is damaged: its checksum is wrong");
     }
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 0, end))) {
-      if (in.readLong() != MAGIC) {
+    ByteBuffer in = ByteBuffer.wrap(bytes, 0, end);
+    try {
+      if (in.getLong() != MAGIC) {
         throw new DamagedException("The manifest has an unknown format version");
       }
-      int group = in.readInt();
-      long instance = in.readLong();
-      byte[] state = read(in, in.readInt());
-      int count = in.readInt();
+      int group = in.getInt();
+      long instance = in.getLong();
+      byte[] state = read(in, in.getInt());
+      int count = in.getInt();
       if (count < 0 || count > MAX_FILES) {
         throw new DamagedException(
             "The manifest has " + count + " files, but at most " + MAX_FILES + " are allowed");
       }
       List<Item> files = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        byte[] name = read(in, in.readUnsignedShort());
-        files.add(new Item(new String(name, StandardCharsets.UTF_8), in.readLong(), in.readInt()));
+        byte[] name = read(in, Short.toUnsignedInt(in.getShort()));
+        files.add(new Item(new String(name, StandardCharsets.UTF_8), in.getLong(), in.getInt()));
       }
-      if (in.available() > 0) {
+      if (in.hasRemaining()) {
         throw new DamagedException("The manifest is followed by extra bytes");
       }
       return new CheckpointManifest(group, instance, state, files);
-    } catch (DamagedException known) {
-      throw known;
-    } catch (IOException incomplete) {
+    } catch (BufferUnderflowException incomplete) {
       throw new DamagedException("The manifest is incomplete");
     } catch (IllegalArgumentException | ArithmeticException invalid) {
       throw new DamagedException("The manifest is invalid: " + ExceptionText.rawMessage(invalid));
     }
   }
 
-  private static byte[] read(DataInputStream in, int length) throws IOException {
-    if (length < 0 || length > in.available()) {
+  private static byte[] read(ByteBuffer in, int length) throws DamagedException {
+    if (length < 0 || length > in.remaining()) {
       throw new DamagedException("The manifest contains an invalid length: " + length);
     }
     byte[] bytes = new byte[length];
-    in.readFully(bytes);
+    in.get(bytes);
     return bytes;
   }
 }

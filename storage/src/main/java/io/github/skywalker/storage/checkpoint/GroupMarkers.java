@@ -112,9 +112,7 @@ public final class GroupMarkers {
   public void noteLoading(long instance) throws IOException {
     synchronized (loadingLock) {
       mayBeLoading = true;
-      DurableFiles.createDirectories(disk, group.directory());
-      DurableFiles.write(
-          disk, group.directory().resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
+      write(LOADING, Long.toString(instance));
     }
   }
 
@@ -146,9 +144,12 @@ public final class GroupMarkers {
    * value. The log may hold the value only as a vote.
    */
   public void noteDisagreement(long instance) throws IOException {
+    write(DISAGREEMENT, Long.toString(instance));
+  }
+
+  private void write(String name, String text) throws IOException {
     DurableFiles.createDirectories(disk, group.directory());
-    DurableFiles.write(
-        disk, group.directory().resolve(DISAGREEMENT), Long.toString(instance).getBytes(UTF_8));
+    DurableFiles.write(disk, group.directory().resolve(name), text.getBytes(UTF_8));
   }
 
   /** Returns the instance of the last {@link #noteDisagreement}; 0 if there was none. */
@@ -165,15 +166,12 @@ public final class GroupMarkers {
    */
   public void noteDamage(String file) throws IOException {
     isDamaged = true;
-    DurableFiles.createDirectories(disk, group.directory());
-    DurableFiles.write(disk, group.directory().resolve(DAMAGED), file.getBytes(UTF_8));
+    write(DAMAGED, file);
   }
 
   /** Ends the effect of {@link #noteDamage}. */
   public void forgetDamage() throws IOException {
-    if (disk.kind(group.directory().resolve(DAMAGED)) != Disk.Kind.NOTHING) {
-      DurableFiles.deleteTree(disk, group.directory().resolve(DAMAGED));
-    }
+    group.discard(group.directory().resolve(DAMAGED));
     disk.syncDirectory(group.directory());
     isDamaged = false;
   }

@@ -6,10 +6,10 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -78,7 +78,7 @@ final class NewFiles {
     if (!isShared && crc.isPresent() && disk.hasOtherNames(path)) {
       entry = syncUnread(path, name, crc.getAsInt());
     } else if (entry == null) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Checksum.sha256();
       Item read = CheckpointFiles.describe(disk, path, name, true, digest::update);
       // A new CRC of a shared file would hide damage since the previous checkpoint.
       Item item = before != null && isShared ? before : read;
@@ -93,7 +93,7 @@ final class NewFiles {
   private Entry syncUnread(Path path, String name, int crc) throws IOException {
     try (Disk.DiskFile file = disk.open(path)) {
       file.force();
-      byte[] digest = sha256().digest(UUID.randomUUID().toString().getBytes(UTF_8));
+      byte[] digest = Checksum.sha256().digest(UUID.randomUUID().toString().getBytes(UTF_8));
       return new Entry(new Item(name, file.size(), crc), HexFormat.of().formatHex(digest));
     }
   }
@@ -118,13 +118,5 @@ final class NewFiles {
       }
     }
     return items;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("Each Java runtime has SHA-256", impossible);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.disk.Disk;
-import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -94,9 +93,7 @@ public final class SuspectState {
 
   /** Deletes the directory, if it exists. */
   public void delete() throws IOException {
-    if (disk.kind(place()) != Disk.Kind.NOTHING) {
-      DurableFiles.deleteTree(disk, place());
-    }
+    checkpoints.discard(place());
     exists = false;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.index;
 
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
@@ -7,11 +8,8 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -59,9 +57,6 @@ public final class LevelDbIndex implements SegmentIndex {
   static final long MIN_RESERVE_BYTES = 32 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbIndex.class);
-
-  /** The files that the Java port has open while it starts. */
-  private static final int START_DESCRIPTORS = 8;
 
   static {
     // The jars of LevelDB have no module names, so some builds put them on the class path.
@@ -119,7 +114,7 @@ public final class LevelDbIndex implements SegmentIndex {
       TableChecksums.verify(directory);
       return openDatabase(directory);
     } catch (IOException | RuntimeException e) {
-      if (Descriptors.isExhaustion(e)) {
+      if (Descriptors.areExhausted()) {
         throw e;
       }
       log.warn(
@@ -132,18 +127,8 @@ public final class LevelDbIndex implements SegmentIndex {
   }
 
   private static void throwIfOutOfDescriptors(Path directory, Throwable e) throws IOException {
-    if (e instanceof Exception cause && Descriptors.isExhaustion(cause)) {
+    if (e instanceof Exception && Descriptors.areExhausted()) {
       throw Descriptors.explain(directory, new IOException(ExceptionText.rawMessage(e), e));
-    }
-  }
-
-  /** Fails unless descriptors are free. If the Java port lacks one, it leaks its lock and files. */
-  @SuppressWarnings("try") // The streams are only held.
-  private static void requireDescriptors(Path directory, int count) throws IOException {
-    if (count > 0) {
-      try (DirectoryStream<Path> held = Files.newDirectoryStream(directory)) {
-        requireDescriptors(directory, count - 2); // A stream uses two.
-      }
     }
   }
 
@@ -154,7 +139,9 @@ public final class LevelDbIndex implements SegmentIndex {
             .createIfMissing(true)
             .maxOpenFiles(MAX_OPEN_FILES)
             .compressionType(CompressionType.NONE);
-    requireDescriptors(directory, START_DESCRIPTORS);
+    if (Descriptors.areExhausted()) { // If the Java port lacks one, it leaks its lock and files.
+      throw new IOException("too few file descriptors are free");
+    }
     DB db = javaPort().open(directory.toFile(), options);
     try {
       suspendCompactions(db);
@@ -245,18 +232,12 @@ public final class LevelDbIndex implements SegmentIndex {
    */
   private static void deleteAll(Path directory) throws IOException {
     Path lock = directory.resolve("LOCK");
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            if (!file.equals(lock)) {
-              Files.delete(file);
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory, file -> !file.equals(lock))) {
+      for (Path file : files) {
+        DurableFiles.deleteTree(new FileDisk(), file);
+      }
+    }
     Files.deleteIfExists(lock);
   }
 

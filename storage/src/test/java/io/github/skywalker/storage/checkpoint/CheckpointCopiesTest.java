@@ -63,7 +63,7 @@ final class CheckpointCopiesTest {
 
   private void start() throws IOException {
     groups.clear();
-    copies = CheckpointCopies.open(disk, data, () -> true, Labels.NONE);
+    copies = CheckpointCopies.open(disk, data, Labels.NONE);
   }
 
   private GroupCheckpoints group(int id) throws IOException {
@@ -335,12 +335,12 @@ final class CheckpointCopiesTest {
   }
 
   @Test
-  void largeOrImmutableFilesAndAnEarlierFormatGetNoCopy() throws IOException {
+  void largeOrImmutableFilesAndABackupGetNoCopy() throws IOException {
     assertNull(queue(1, 1, STATE::equals));
     stateBytes = CheckpointCopy.MAX_BYTES;
     assertNull(queue(2, 1, name -> false));
     stateBytes = 1;
-    copies = CheckpointCopies.open(disk, DATA, () -> false, Labels.NONE);
+    copies = CheckpointCopies.none(disk, DATA);
     assertNull(queue(3, 1, name -> false));
     assertFalse(disk.exists(FILE));
 

@@ -1,6 +1,6 @@
 package io.github.skywalker.simulation;
 
-import io.github.skywalker.storage.disk.DamagedException;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +15,9 @@ public interface DiskCorruption {
   /**
    * Returns a page that is replaced in the result of a read; null without an error.
    *
-   * @throws DamagedException if the disk reports that it cannot read the range
+   * @throws IOException if the disk reports that it cannot read the range
    */
-  default @Nullable Misread read(FileRange meant) throws DamagedException {
+  default @Nullable Misread read(FileRange meant) throws IOException {
     return null;
   }
 

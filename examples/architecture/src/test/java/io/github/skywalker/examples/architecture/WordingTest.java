@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WordingTest {
 
   private static final String SENTENCE =
-      "(?:\\b(?:detail|reason|why|problem|refusal|obstacle|warning)\\b(?:\\(\\))?"
-          + "|get(?:Detail|Message|Refusal|Reason)\\(\\)|text\\(\"detail\"\\))";
+      "(?:\\b(?:message|detail|reason|why|problem|refusal|obstacle|warning)\\b(?:\\(\\))?"
+          + "|rawMessage\\(\\w+\\)|get(?:Detail|Message|Refusal|Reason)\\(\\)|text\\(\"detail\"\\))";
 
   /** A search in a sentence, or its comparison with a constant. */
   private static final Pattern DECISION =
@@ -30,6 +30,7 @@ class WordingTest {
           String.join(
               "|",
               SENTENCE + "\\)?\\s*\\.(?:contains|startsWith|endsWith|matches|indexOf)\\(",
+              "\\.matcher\\(" + SENTENCE + "\\)\\s*\\.(?:find|matches|lookingAt|results)\\(",
               SENTENCE + "\\s*\\.equals\\(\\s*(?:\"|[\\w.]*[A-Z_]{4})",
               "(?:\"|[A-Z_]{4})\\.equals\\(\\s*[\\w.]*" + SENTENCE));
 
@@ -40,6 +41,7 @@ class WordingTest {
       Path sources = Builds.ROOT.resolve(module).resolve("src/main/java");
       if (module.startsWith("examples")
           || module.equals("paxos/testkit")
+          || module.equals("util/simulation")
           || !Files.exists(sources)) {
         continue;
       }
@@ -55,14 +57,17 @@ class WordingTest {
   }
 
   @Test
-  void onlyTextsThatThisVersionCannotChangeDecideAnything() throws IOException {
-    assertEquals(
-        Set.of(
-            "Visits", // a refusal of version 0.2.0
-            "Connection", // an alert of the JDK's TLS
-            "Descriptors", // an error of the operating system
-            "NativeLibrary"), // an error of the linker
-        classesWith(DECISION));
+  void noTextDecidesAnything() throws IOException {
+    assertEquals(Set.of(), classesWith(DECISION));
+  }
+
+  /** These texts depend on the language of the user. */
+  @Test
+  void noSourceQuotesAnErrorOfTheOperatingSystem() throws IOException {
+    String errors =
+        "No space left|Disk quota|Input/output error|Too many open|Permission denied|Cannot"
+            + " allocate|No such file|Connection reset|Broken pipe";
+    assertEquals(Set.of(), classesWith(Pattern.compile(errors)));
   }
 
   @ParameterizedTest
@@ -70,6 +75,8 @@ class WordingTest {
       strings = {
         "reply.getDetail().equals(Replies.INVALID_KIND)",
         "detail.contains(NO_FEED)",
+        "LOCKED.matcher(message).find()",
+        "ExceptionText.rawMessage(failure).startsWith(FULL)",
         "String.valueOf(failure.getMessage()).endsWith(END)",
         "\"it is full\".equals(result.detail())"
       })

@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.torture;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -45,14 +45,10 @@ record RunDirectory(Path path, boolean isNew) {
 
   /** Deletes all files of the run. Keeps the directory itself if it existed before the run. */
   void delete() throws IOException {
-    List<Path> all;
-    try (Stream<Path> tree = Files.walk(path)) {
-      all = tree.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path each : all) {
-      if (isNew || !each.equals(path)) {
-        Files.delete(each);
-      }
+    if (isNew) {
+      MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+    } else {
+      MoreFiles.deleteDirectoryContents(path, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 }

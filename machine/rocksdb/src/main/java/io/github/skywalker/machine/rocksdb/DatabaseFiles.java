@@ -136,14 +136,14 @@ final class DatabaseFiles {
         case DISK_FULL ->
             new IOException(
                 this + " cannot be opened, because its disk is full; free some space", unusable);
-        case IN_USE ->
-            new IOException(
-                this + " cannot be locked; stop the program that uses it: " + unusable.getMessage(),
-                unusable);
         case UNSUPPORTED -> tooNew(unusable);
         case BUSY, OTHER ->
             new IOException(
-                this + " is kept, but cannot be opened: " + describe(unusable), unusable);
+                this
+                    + " is kept, but cannot be opened: "
+                    + describe(unusable)
+                    + "; if it is in use, stop the program that uses it",
+                unusable);
       };
     }
   }

@@ -70,27 +70,24 @@ final class NativeLibrary {
       Throwable root = Throwables.getRootCause(failure);
       String reason = Objects.requireNonNullElse(root.getMessage(), root.getClass().getName());
       throw new IOException(
-          "The native library of RocksDB cannot be loaded: "
-              + reason
-              + ". "
-              + remedy(ROCKSDB, reason),
+          "The native library of RocksDB cannot be loaded: " + reason + ". " + remedy(ROCKSDB),
           failure);
     }
   }
 
   /** Returns the remedy for a failure to load the library. */
-  static String remedy(String nameOfClass, String reason) {
+  static String remedy(String nameOfClass) {
     // A relocation would also change a constant with this name.
     if (!nameOfClass.startsWith(String.join(".", "org", "rocksdb", ""))) {
       return "Its classes were relocated to "
           + nameOfClass
           + ", but the native library knows only their own names. Exclude RocksDB's package from"
           + " the relocation.";
-    } else if (reason.contains("libstdc++")) {
-      return "It needs the C++ runtime. Install libstdc++, on Alpine with \"apk add libstdc++\".";
     }
-    return "Name a directory that allows executable files in ROCKSDB_SHAREDLIB_DIR, or one with a"
-        + " library for this processor in -Djava.library.path.";
+    return "It needs the C++ runtime libstdc++, on Alpine from \"apk add libstdc++\". If that is"
+        + " installed, name a directory that allows executable files in"
+        + " ROCKSDB_SHAREDLIB_DIR, or one with a library for this processor in"
+        + " -Djava.library.path.";
   }
 
   /**

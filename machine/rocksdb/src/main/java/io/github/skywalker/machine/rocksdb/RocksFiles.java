@@ -59,12 +59,12 @@ final class RocksFiles {
     try {
       this.db = RocksDB.open(options, nativePath.toString());
     } catch (RocksDBException failure) {
-      IOException translated = RocksFailure.translate(failure); // Needs the native path.
+      IOException translated = DamageCheck.ofOpening(failure, directory, nativePath, options);
       options.close();
       nativePath.close();
       throw translated;
     }
-    this.guard = new RocksGuard(directory);
+    this.guard = new RocksGuard(db, directory);
     this.space = new SpaceControl(db, volume, isAmple);
     this.writer = new RocksWriter(db, guard, directory, budget, volume, space);
     this.reader = new RocksReader(db, guard, budget, space, writer);

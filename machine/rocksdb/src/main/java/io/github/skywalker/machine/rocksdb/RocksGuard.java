@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RocksGuard {
   private static final Logger log = LoggerFactory.getLogger(RocksGuard.class);
 
+  private final RocksDB db;
   private final Path directory;
 
   /** Each use of RocksDB holds the read lock. */
@@ -23,7 +25,8 @@ final class RocksGuard {
 
   private volatile boolean closed;
 
-  RocksGuard(Path directory) {
+  RocksGuard(RocksDB db, Path directory) {
+    this.db = db;
     this.directory = directory;
   }
 
@@ -51,7 +54,7 @@ final class RocksGuard {
       }
       return action.run();
     } catch (RocksDBException failure) {
-      throw RocksFailure.translate(failure);
+      throw DamageCheck.ofCall(failure, db, directory);
     } finally {
       open.readLock().unlock();
     }

@@ -126,7 +126,7 @@ final class TableFiles {
     Map<String, Integer> checksums = new HashMap<>();
     long spareBytes = EARLY_CHECK_BYTES;
     try (NativePath source = NativePath.of(checkpoint);
-        RocksDB copy = RocksDB.openReadOnly(options, source.toString())) {
+        RocksDB copy = openReadOnly(checkpoint, source, options)) {
       for (LiveFileMetaData table : copy.getLiveFilesMetaData()) {
         String name = table.fileName().substring(1);
         int names = countNames(checkpoint.resolve(name));
@@ -146,6 +146,15 @@ final class TableFiles {
       throw RocksFailure.translate(failure);
     }
     return checksums;
+  }
+
+  private static RocksDB openReadOnly(Path directory, NativePath path, Options options)
+      throws IOException {
+    try {
+      return RocksDB.openReadOnly(options, path.toString());
+    } catch (RocksDBException failure) {
+      throw DamageCheck.ofOpening(failure, directory, path, options);
+    }
   }
 
   /** Returns 1 if the file system does not tell the number of links. */

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
@@ -179,6 +181,40 @@ class RocksFilesTest {
       db.close();
     }
     assertEquals(1, storedInstance());
+  }
+
+  /** The path is a part of RocksDB's messages. */
+  @ParameterizedTest
+  @CsvSource({
+    "IO error, .sst, flip",
+    "IO error, .sst, cut",
+    "IO error, MANIFEST-, flip",
+    "a: b, .sst, delete",
+    "a: b, MANIFEST-, delete"
+  })
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows allows no colon in a name")
+  void damageIsFoundWhateverTheMessageSays(String parent, String name, String fault)
+      throws Exception {
+    directory = Files.createDirectory(directory.resolve(parent));
+    try (Options options = budget.options();
+        RocksDB db = RocksDB.open(options, database().toString())) {
+      db.put(bytes("a"), Longs.toByteArray(1));
+      db.compactRange();
+    }
+    assertEquals(1, storedInstance());
+    Path file =
+        MoreFiles.listFiles(database()).stream()
+            .filter(each -> each.getFileName().toString().contains(name))
+            .findFirst()
+            .orElseThrow();
+    byte[] content = Files.readAllBytes(file);
+    content[name.equals(".sst") ? content.length - 1 : 10] ^= 1;
+    switch (fault) {
+      case "flip" -> Files.write(file, content);
+      case "cut" -> Files.write(file, Arrays.copyOf(content, content.length / 2));
+      default -> Files.delete(file);
+    }
+    assertEquals(0, storedInstance());
   }
 
   /** RocksDB itself opens only a few files at its start. */

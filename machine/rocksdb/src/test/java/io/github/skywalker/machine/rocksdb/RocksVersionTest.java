@@ -115,11 +115,10 @@ final class RocksVersionTest {
   @Test
   void aFailureToLoadTheLibraryNamesARelocationAndAMissingRuntime() {
     String own = "org.rocksdb.RocksDB";
-    String onAlpine = "Error loading shared library libstdc++.so.6: No such file or directory";
 
-    assertTrue(NativeLibrary.remedy("shaded." + own, "version").contains("from the relocation"));
-    assertTrue(NativeLibrary.remedy(own, onAlpine).contains("apk add libstdc++"));
-    assertFalse(NativeLibrary.remedy(own, "failed to map segment").contains("relocat"));
+    assertTrue(NativeLibrary.remedy("shaded." + own).contains("from the relocation"));
+    assertTrue(NativeLibrary.remedy(own).contains("apk add libstdc++"));
+    assertFalse(NativeLibrary.remedy(own).contains("relocat"));
   }
 
   @Test

@@ -15,7 +15,7 @@ import io.github.skywalker.paxos.protocol.life.Survey.Answer;
 import io.github.skywalker.paxos.protocol.life.Survey.Machines;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.Labels;
-import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transcripts of the life of node 1 in a group of three. Rules H1 to H10. */
 final class LifeTest {
@@ -497,18 +495,11 @@ final class LifeTest {
     loadsReceivedState();
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "Too many open files, open files",
-    "Cannot allocate memory, memory",
-    "Permission denied, permissions",
-    "Resource temporarily unavailable, threads or the lock of a file",
-    "No space left on device, disk space"
-  })
-  void theAdviceNamesAShortageOfTheProcess(String error, String resource) {
+  @Test
+  void theAdviceNamesAShortageOfTheProcess() {
     start(Origin.TYPE);
     Exception shortage =
-        new IllegalStateException("cannot store the row", new IOException("000012.sst: " + error));
+        new IllegalStateException("cannot store the row", new AccessDeniedException("000012.sst"));
     expect(
         new LifeEvent.StateUnavailable(
             new MachineFailure(7, CHOSEN, 1001, ExceptionText.of(shortage), shortage, List.of())),
@@ -516,7 +507,7 @@ final class LifeTest {
         "KeepLog SetTimer AskReplicas");
 
     String reason = life.view().reason();
-    assertTrue(reason.contains("lacks " + resource + ", correct only"), reason);
+    assertTrue(reason.contains("lacks permissions, correct only"), reason);
   }
 
   @Test

@@ -116,9 +116,6 @@ public interface Disk {
     /**
      * Reads until the buffer is full or the file ends. Returns the number of bytes, which is 0 at
      * the end of the file.
-     *
-     * @throws DamagedException if the disk cannot read some of the bytes. Other parts of the file
-     *     may still be readable.
      */
     int read(ByteBuffer into, long position) throws IOException;
 

@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
-import io.github.skywalker.util.ProcessShortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -57,10 +56,12 @@ public final class FileDisk implements Disk {
     } catch (NoSuchFileException missing) {
       return false;
     } catch (IOException failed) {
-      if (ProcessShortage.isCauseOf(failed)) {
-        throw failed;
+      for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
+        if (Files.isRegularFile(parent)) {
+          return false;
+        }
       }
-      return false; // For example, a parent is no directory.
+      throw failed;
     }
   }
 

@@ -1,8 +1,7 @@
 package io.github.skywalker.storage.disk;
 
+import io.github.skywalker.util.Checksum;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Maps a random id, of a data directory or of a start of a node, to a number. */
 public final class IdHash {
@@ -11,10 +10,6 @@ public final class IdHash {
 
   /** Returns the first eight bytes of the SHA-256 hash of an id. */
   public static long of(byte[] id) {
-    try {
-      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(id)).getLong();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("This Java runtime does not support SHA-256", e);
-    }
+    return ByteBuffer.wrap(Checksum.sha256().digest(id)).getLong();
   }
 }

@@ -6,11 +6,11 @@ import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
-import io.github.skywalker.util.ProcessShortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ final class OpenFile implements Disk.DiskFile {
       } catch (ClosedChannelException closed) {
         throw closed;
       } catch (IOException e) {
-        throw ProcessShortage.isCauseOf(e) ? e : unreadable(at, e);
+        throw unreadable(at, e);
       }
       if (count < 0) {
         break;
@@ -124,17 +124,17 @@ final class OpenFile implements Disk.DiskFile {
     return into.position() - start;
   }
 
-  private DamagedException unreadable(long position, IOException why) {
-    DamagedException damaged =
-        new DamagedException(
-            path
-                + " cannot be read at offset "
-                + position
-                + ": "
-                + ExceptionText.rawMessage(why)
-                + ". Nothing was changed. Stop the node and check the disk.");
-    damaged.initCause(why);
-    return damaged;
+  /** The error proves no damage: a lack of memory or permissions has the same type. */
+  private IOException unreadable(long position, IOException why) {
+    String reason =
+        "cannot be read at offset "
+            + position
+            + ": "
+            + ExceptionText.rawMessage(why)
+            + ". Nothing was changed. Check the disk.";
+    IOException failed = new FileSystemException(path.toString(), null, reason);
+    failed.initCause(why);
+    return failed;
   }
 
   @Override
