@@ -13,8 +13,7 @@ import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.network.requests.RoutedGroup;
-import io.github.skywalker.network.shards.ShardSender;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -33,7 +32,7 @@ public final class VirtualClient implements AutoCloseable {
   private final VirtualDialer dialer;
   private final ClientDestinations destinations;
   private final RoutedFeeds feeds;
-  private final ShardSender shards;
+  private final Handles handles;
   private boolean isClosed;
 
   private VirtualClient(Duration timeout, UnaryOperator<Address> routing, String... addresses) {
@@ -54,7 +53,7 @@ public final class VirtualClient implements AutoCloseable {
             FeedCalls.through(destinations.router(), timeout),
             destinations.watches(),
             bed.clock().loop("client-subscribers"));
-    this.shards = ShardSender.ofClient(destinations.router(), feeds, bed.clock(), LIMITS, timeout);
+    this.handles = Handles.ofClient(destinations, feeds, timeout);
     loop.execute(destinations::start);
   }
 
@@ -95,19 +94,14 @@ public final class VirtualClient implements AutoCloseable {
   }
 
   public Shards shards(String name) {
-    return bed.awaitable(shards.shards(name));
+    return bed.awaitable(handles.shards(name));
   }
 
   private RemoteGroup remote(String name) {
-    return new RemoteGroup(
-        RoutedGroup.ofClient(name, destinations.router(), feeds, timeout)
-            .through(shards.ordered()));
+    return new RemoteGroup(handles.group(name));
   }
 
   public void followCluster(String id) {
-    if (!id.equals(destinations.clusterId())) {
-      shards.leaveCluster();
-    }
     destinations.follow(id);
     bed.awaitable(CompletableFuture.runAsync(() -> {}, loop)).join();
   }
@@ -125,7 +119,7 @@ public final class VirtualClient implements AutoCloseable {
     if (!isClosed) {
       isClosed = true;
       feeds.close("the client was closed");
-      bed.awaitable(destinations.router().close("the client was closed"))
+      bed.awaitable(destinations.endRequests("the client was closed"))
           .thenRunAsync(destinations::close, loop)
           .join();
       loop.close();

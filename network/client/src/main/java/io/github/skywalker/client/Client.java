@@ -13,8 +13,7 @@ import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.network.requests.RoutedGroup;
-import io.github.skywalker.network.shards.ShardSender;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.ThreadLoop;
@@ -58,7 +57,7 @@ public final class Client implements GroupAccess, AutoCloseable {
   private final ThreadLoop callbacks;
   private final ClientDestinations destinations;
   private final RoutedFeeds feeds;
-  private final ShardSender shards;
+  private final Handles handles;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Client(Builder options) throws IOException {
@@ -92,7 +91,7 @@ public final class Client implements GroupAccess, AutoCloseable {
             Clock.SYSTEM,
             FeedCalls.through(destinations.router(), timeout),
             destinations.watches());
-    this.shards = ShardSender.ofClient(destinations.router(), feeds, Clock.SYSTEM, limits, timeout);
+    this.handles = Handles.ofClient(destinations, feeds, timeout);
     loop.execute(destinations::start);
   }
 
@@ -118,9 +117,7 @@ public final class Client implements GroupAccess, AutoCloseable {
    */
   @Override
   public RemoteGroup group(String name) {
-    return new RemoteGroup(
-        RoutedGroup.ofClient(name, destinations.router(), feeds, timeout)
-            .through(shards.ordered()));
+    return new RemoteGroup(handles.group(name));
   }
 
   /**
@@ -130,7 +127,7 @@ public final class Client implements GroupAccess, AutoCloseable {
    */
   @Override
   public Shards shards(String name) {
-    return shards.shards(name);
+    return handles.shards(name);
   }
 
   /**
@@ -200,10 +197,7 @@ public final class Client implements GroupAccess, AutoCloseable {
    * @throws IllegalArgumentException if the id is blank
    */
   public void followCluster(String clusterId) {
-    if (!checkClusterId(clusterId).equals(clusterId())) {
-      shards.leaveCluster();
-    }
-    destinations.follow(clusterId);
+    destinations.follow(checkClusterId(clusterId));
   }
 
   private static String checkClusterId(String id) {
@@ -221,8 +215,7 @@ public final class Client implements GroupAccess, AutoCloseable {
     if (!closed.getAndSet(true)) {
       feeds.close("the client was closed");
       destinations
-          .router()
-          .close("the client was closed")
+          .endRequests("the client was closed")
           .thenRunAsync(destinations::close, loop)
           .join();
       loop.close();

@@ -1,6 +1,5 @@
 package io.github.skywalker.client;
 
-import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.NodeInfo;
@@ -8,8 +7,6 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestRouter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +22,6 @@ public final class RemoteGroup implements GroupHandle {
 
   RemoteGroup(GroupHandle routed) {
     this.routed = routed;
-  }
-
-  /** Has no caller. The check of the released API also requires constructors that are hidden. */
-  RemoteGroup(GroupKey key, RequestRouter<Address> router, Duration timeout) {
-    throw new UnsupportedOperationException("Call Client.group");
   }
 
   @Override

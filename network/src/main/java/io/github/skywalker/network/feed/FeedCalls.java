@@ -1,10 +1,10 @@
 package io.github.skywalker.network.feed;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.proto.ConsumerChange;
 import io.github.skywalker.proto.FeedAnswer;
@@ -32,16 +32,7 @@ public interface FeedCalls {
                     ? CallRequest.consistencyOf(call.getQuery().getConsistency())
                     : ReadConsistency.LINEARIZABLE,
                 timeout)
-            .thenApply(FeedCalls::parse);
-  }
-
-  /** Decodes an answer. */
-  static FeedAnswer parse(byte[] bytes) {
-    try {
-      return FeedAnswer.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalStateException("The answer of a node cannot be read", malformed);
-    }
+            .thenApply(Replies::feedAnswer);
   }
 
   /** Tells the catalog of a change that concerns a named consumer. */

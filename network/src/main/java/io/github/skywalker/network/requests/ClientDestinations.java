@@ -51,6 +51,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final String zone;
   private final long maxQueuedBytes;
   private final RequestRouter<Address> router;
+  private final RequestSender sender;
   private final Watches<Address> watches;
   private final Map<Address, Connection> connections = new LinkedHashMap<>();
   private final CompletableFuture<Void> accepted = new CompletableFuture<>();
@@ -79,6 +80,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.watches = new Watches<>(loop, clock, this, ~options.seed());
     this.router =
         new RequestRouter<>(loop, clock, this, callbacks, options.limits(), options.seed());
+    this.sender = new RequestSender(KnownGroups.NONE, id -> router, loop, clock, refusal -> {});
   }
 
   /** Begins to watch the nodes of the cluster. */
@@ -89,6 +91,11 @@ public final class ClientDestinations implements Destinations<Address> {
   /** Thread: any. */
   public RequestRouter<Address> router() {
     return router;
+  }
+
+  /** Thread: any. */
+  public RequestSender sender() {
+    return sender;
   }
 
   /** Thread: any. */
@@ -111,13 +118,16 @@ public final class ClientDestinations implements Destinations<Address> {
    * any.
    */
   public void follow(String clusterId) {
-    router.betweenRequests(() -> change(clusterId));
+    String why = "the client has changed to the cluster " + clusterId;
+    if (!clusterId.equals(cluster.id())) {
+      sender.leaveCluster(why);
+    }
+    router.betweenRequests(() -> change(clusterId, why));
   }
 
-  private void change(String clusterId) {
+  private void change(String clusterId, String why) {
     if (!clusterId.equals(cluster.id())) {
       cluster.follow(clusterId);
-      String why = "the client has changed to the cluster " + clusterId;
       router.reset(why);
       List.copyOf(connections.values()).forEach(connection -> connection.line.close(why));
     }
@@ -140,6 +150,12 @@ public final class ClientDestinations implements Destinations<Address> {
       nodes.configured().forEach(this::connectionTo);
       loop.at(now + Math.min(KnownNodes.PAUSE_NANOS, deadline - now), () -> connectUntil(deadline));
     }
+  }
+
+  /** Ends all requests, and refuses later ones. See {@link RequestRouter#close}. Thread: any. */
+  public CompletableFuture<Void> endRequests(String why) {
+    sender.close(why);
+    return router.close(why);
   }
 
   /** Closes all connections. */

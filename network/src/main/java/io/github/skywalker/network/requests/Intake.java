@@ -192,15 +192,26 @@ final class Intake {
 
   /** Like {@link #propose}, for a query. It begins after the proposals that were passed before. */
   synchronized @Nullable ProposeResult ask(Query query, long now, Consumer<List<Query>> onLoop) {
+    ProposeResult refusal = admit(query, now);
+    if (refusal == null) {
+      submit(query, onLoop);
+    }
+    return refusal;
+  }
+
+  /** Counts a query, or returns its refusal. */
+  synchronized @Nullable ProposeResult admit(Query query, long now) {
     if (closed != null) {
       return ProposeResult.of(Status.INVALID_NODE, closed);
     }
     Account account = accountOf(query.group, now);
     ProposeResult refusal =
         take(query.group, account, account.queries, "queries to ", query.question.length, now);
-    if (refusal != null) {
-      return refusal;
-    }
+    query.isAdmitted = refusal == null;
+    return refusal;
+  }
+
+  synchronized void submit(Query query, Consumer<List<Query>> onLoop) {
     if (asked == null) {
       List<Query> batch = new ArrayList<>();
       asked = batch;
@@ -209,7 +220,6 @@ final class Intake {
     } else {
       asked.add(query);
     }
-    return null;
   }
 
   @SuppressWarnings("ReferenceEquality")

@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupRequest;
@@ -25,6 +26,9 @@ final class Query implements Runnable {
   private final CompletableFuture<byte[]> future;
   private final Runnable ifNoGroup;
 
+  /** Whether the query has a place in the bounds of its sender. */
+  boolean isAdmitted;
+
   /** An array, {@link HeldBytes} or a {@link NodeException}; null before the end and after it. */
   @Nullable Object outcome;
 
@@ -47,6 +51,13 @@ final class Query implements Runnable {
     this.deadline = now + timeoutNanos;
     this.future = future;
     this.ifNoGroup = ifNoGroup;
+  }
+
+  /** Returns the future of the answer, or else one that has failed with a refusal. */
+  CompletableFuture<byte[]> futureUnless(@Nullable ProposeResult refusal) {
+    return refusal == null
+        ? future
+        : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
   }
 
   boolean isOver(long now) {

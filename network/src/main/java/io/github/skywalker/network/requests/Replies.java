@@ -1,6 +1,8 @@
 package io.github.skywalker.network.requests;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
@@ -94,6 +96,15 @@ public final class Replies {
   /** Returns the node that a reply names for further requests; null if it names none. */
   static @Nullable Member better(GroupReply reply) {
     return reply.hasBetter() ? reply.getBetter() : null;
+  }
+
+  /** Decodes the output of a call to a feed. */
+  public static FeedAnswer feedAnswer(byte[] output) {
+    try {
+      return FeedAnswer.parseFrom(output);
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalStateException("The answer of a node cannot be read", malformed);
+    }
   }
 
   /** Returns the status of a refusal. */

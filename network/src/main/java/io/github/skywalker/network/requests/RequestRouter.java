@@ -10,6 +10,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Purpose;
 import io.github.skywalker.util.Clock;
@@ -43,7 +44,7 @@ import java.util.function.Supplier;
  *
  * @param <T> identifies a node
  */
-public final class RequestRouter<T> implements RequestSender {
+public final class RequestRouter<T> {
   /** The period of the checks for repetitions and deadlines, while requests wait. */
   private static final long TICK_NANOS = 10_000_000;
 
@@ -124,7 +125,7 @@ public final class RequestRouter<T> implements RequestSender {
         shard -> new Intake(loop, clock, bounds, shard, this::begin, destinations.labels()));
   }
 
-  private Callbacks callbacksOf(GroupKey group) {
+  Callbacks callbacksOf(GroupKey group) {
     return callbacks[ShardedLimit.shardOf(group.hashCode())];
   }
 
@@ -133,7 +134,7 @@ public final class RequestRouter<T> implements RequestSender {
     return intakes[ShardedLimit.shardOf(group.hashCode())];
   }
 
-  @Override
+  /** See {@link RequestSender#propose}. Thread: any. */
   public void propose(
       GroupKey group,
       byte[] value,
@@ -144,17 +145,14 @@ public final class RequestRouter<T> implements RequestSender {
     proposal.reportIfRefused(intakeOf(group).propose(proposal, Limits.NONE));
   }
 
-  @Override
   public <R> CompletableFuture<R> newFuture(GroupKey group) {
     return callbacksOf(group).newFuture();
   }
 
-  @Override
   public boolean hasRoom(GroupKey group) {
     return intakeOf(group).hasRoom(group);
   }
 
-  @Override
   public CompletableFuture<Void> awaitRoom(GroupKey group) {
     CompletableFuture<Void> room = newFuture(group);
     Executor later = task -> callbacksOf(group).add(List.of(task));
@@ -163,7 +161,12 @@ public final class RequestRouter<T> implements RequestSender {
         : CompletableFuture.completedFuture(null);
   }
 
-  @Override
+  /**
+   * Asks a group a question. Thread: any.
+   *
+   * @param machine the id of the machine; empty for the first one that answers queries
+   * @param ifNoGroup runs before the future fails because the group does not exist
+   */
   public CompletableFuture<byte[]> query(
       GroupKey group,
       OptionalInt machine,
@@ -174,10 +177,9 @@ public final class RequestRouter<T> implements RequestSender {
     GroupRequest.Kind kind =
         machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE;
     byte[] own = question.clone(); // The caller may use its array again.
-    return ask(group, kind, machine.orElse(0), own, consistency, timeout, ifNoGroup);
+    return ask(newQuery(group, kind, machine.orElse(0), own, consistency, timeout, ifNoGroup));
   }
 
-  @Override
   public CompletableFuture<NodeInfo> master(GroupKey group, Duration timeout) {
     return askForNodes(group, GroupRequest.Kind.MASTER, timeout).thenApply(one -> one.get(0));
   }
@@ -193,14 +195,12 @@ public final class RequestRouter<T> implements RequestSender {
         .thenApply(NodeInfoCodec::read);
   }
 
-  @Override
   public CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout) {
     ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
     return ask(group, GroupRequest.Kind.VERSION, machine, new byte[0], consistency, timeout)
         .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
   }
 
-  @Override
   public Calls calls() {
     return calls;
   }
@@ -209,6 +209,41 @@ public final class RequestRouter<T> implements RequestSender {
   public CompletableFuture<byte[]> callFeed(
       GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
     return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
+  }
+
+  /**
+   * Asks any node for the number of shards. The lookup needs no place in the bounds, because the
+   * requests that wait for it may have taken all places. The future fails if there are no shards.
+   * Thread: any.
+   */
+  CompletableFuture<Integer> countShards(String name, long timeoutNanos) {
+    GroupKey catalog = GroupKey.of(Catalog.GROUP);
+    FeedCall call =
+        FeedCall.newBuilder().setList(FeedCall.Listing.newBuilder().setShards(name)).build();
+    Query lookup =
+        newQuery(
+            catalog,
+            GroupRequest.Kind.FEED_CALL,
+            0,
+            call.toByteArray(),
+            ReadConsistency.LOCAL,
+            Duration.ofNanos(timeoutNanos),
+            () -> {});
+    intakeOf(catalog).submit(lookup, beginQueries);
+    return lookup.futureUnless(null).thenApply(answer -> countIn(name, answer));
+  }
+
+  private static int countIn(String name, byte[] answer) {
+    int count = Replies.feedAnswer(answer).getShards();
+    if (count == 0) {
+      throw new NodeException(
+          Status.INVALID_NODE,
+          "the cluster has no shards with the name \""
+              + name
+              + "\": they were deleted or never created, or a policy hides them from"
+              + " this client");
+    }
+    return count;
   }
 
   /** Sends an encoded {@code MessageCall}, which is repeated until its timeout. Thread: any. */
@@ -269,10 +304,15 @@ public final class RequestRouter<T> implements RequestSender {
       byte[] question,
       ReadConsistency consistency,
       Duration timeout) {
-    return ask(group, kind, machine, question, consistency, timeout, () -> {});
+    return ask(newQuery(group, kind, machine, question, consistency, timeout, () -> {}));
   }
 
-  private CompletableFuture<byte[]> ask(
+  private CompletableFuture<byte[]> ask(Query query) {
+    long now = query.deadline - query.timeoutNanos;
+    return query.futureUnless(intakeOf(query.group).ask(query, now, beginQueries));
+  }
+
+  Query newQuery(
       GroupKey group,
       GroupRequest.Kind kind,
       int machine,
@@ -282,14 +322,16 @@ public final class RequestRouter<T> implements RequestSender {
       Runnable ifNoGroup) {
     Objects.requireNonNull(consistency, "consistency");
     CompletableFuture<byte[]> answer = newFuture(group);
-    long now = clock.nanos();
-    Query query =
-        new Query(
-            group, kind, machine, question, consistency, now, timeout.toNanos(), answer, ifNoGroup);
-    ProposeResult refusal = intakeOf(group).ask(query, now, beginQueries);
-    return refusal == null
-        ? answer
-        : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
+    return new Query(
+        group,
+        kind,
+        machine,
+        question,
+        consistency,
+        clock.nanos(),
+        timeout.toNanos(),
+        answer,
+        ifNoGroup);
   }
 
   @NotInlined
@@ -320,7 +362,7 @@ public final class RequestRouter<T> implements RequestSender {
   }
 
   /** Passes on the outcomes of some queries to one group. */
-  private void reportQueries(List<Query> ended) {
+  void reportQueries(List<Query> ended) {
     GroupKey group = ended.get(0).group;
     List<Runnable> steps = new ArrayList<>(ended.size() + 1);
     steps.add(() -> release(group, ended)); // Before the callbacks, which may ask again.
@@ -329,13 +371,16 @@ public final class RequestRouter<T> implements RequestSender {
   }
 
   private void release(GroupKey group, List<Query> ended) {
+    int count = 0;
     long bytes = 0;
     boolean hasSucceeded = false;
     for (Query query : ended) {
-      bytes += query.question.length;
+      count += query.isAdmitted ? 1 : 0;
+      bytes += query.isAdmitted ? query.question.length : 0;
       hasSucceeded |= !(query.outcome instanceof NodeException);
     }
-    RoomWaiters waiters = intakeOf(group).releaseQueries(group, ended.size(), bytes, hasSucceeded);
+    RoomWaiters waiters =
+        count == 0 ? null : intakeOf(group).releaseQueries(group, count, bytes, hasSucceeded);
     line.advance();
     if (waiters != null) {
       waiters.offerSoon();

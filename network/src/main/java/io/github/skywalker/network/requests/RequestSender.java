@@ -1,65 +1,195 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the requests of an application to managed groups. A client has one {@link RequestRouter}
- * for that, and a node has a {@link NodeSender}. Thread: any.
+ * Passes the requests of an application to the router of its client, or to the routers of its
+ * node's group loops. A node replaces the name in a proposal by the id. So all proposals to a group
+ * have one session, one order, and the limits and the timeout of the group. Rule E16.
+ *
+ * <p>Thread: any.
  */
-public interface RequestSender {
+public final class RequestSender {
+  private final KnownGroups groups;
+  private final IntFunction<RequestRouter<?>> routers;
+  private final HeldRequests held;
+  private final Consumer<ProposeResult> refusals;
+  private final LateLimits lateLimits;
+
+  /**
+   * Creates a sender.
+   *
+   * @param routers returns the router of a group by its id. That of id 0 also takes names.
+   * @param loop the loop of that router
+   * @param refusals counts the proposals that reach no replica because they are refused
+   */
+  public RequestSender(
+      KnownGroups groups,
+      IntFunction<RequestRouter<?>> routers,
+      RunLoop loop,
+      Clock clock,
+      Consumer<ProposeResult> refusals) {
+    this.refusals = refusals;
+    this.lateLimits = new LateLimits(groups, refusals);
+    this.groups = groups;
+    this.routers = routers;
+    this.held = new HeldRequests(groups, routers, loop, clock);
+  }
+
   /**
    * Proposes a value. A refusal is reported at once, on the calling thread.
    *
    * @param timeout applies if the options have none, and the sender does not know that of the group
    */
-  void propose(
-      GroupKey group, byte[] value, ProposeOptions how, Duration timeout, ProposeCallback callback);
+  public void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback) {
+    GroupKey key = groups.resolve(group);
+    GroupOptions own = key.hasId() ? groups.optionsOf(key.id()) : null;
+    Proposal proposal =
+        new Proposal(key, value, how, own == null ? timeout : own.proposeTimeout(), callback);
+    proposal.lateLimits = own == null ? lateLimits : null;
+
+    Limits limits =
+        own == null ? Limits.NONE : new Limits(own.maxPendingProposals(), own.maxPendingBytes());
+    reportIfRefused(
+        proposal,
+        held.isEmpty() && (own != null || groups.isReady(key))
+            ? routers.apply(key.id()).intakeOf(key).propose(proposal, limits)
+            : held.add(proposal, null, limits));
+  }
+
+  /** Like {@link #propose}, to the shard of a key, after the number of the shards has arrived. */
+  public void proposeByKey(
+      String shards,
+      byte[] key,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback) {
+    Proposal proposal = new Proposal(GroupKey.of(shards), value, how, timeout, callback);
+    proposal.lateLimits = lateLimits;
+    reportIfRefused(proposal, held.add(proposal, key, Limits.NONE));
+  }
+
+  private void reportIfRefused(Proposal proposal, @Nullable ProposeResult refusal) {
+    if (refusal != null) {
+      refusals.accept(refusal);
+    }
+    proposal.reportIfRefused(refusal);
+  }
+
+  public Clock clock() {
+    return calls().clock;
+  }
+
+  /** Returns the known numbers of shards. */
+  public ShardCounts counts() {
+    return held.counts;
+  }
 
   /**
-   * Asks a group a question.
+   * Asks the cluster for the number of shards, even if it is known. Concurrent calls share a
+   * request.
    *
-   * @param machine the id of the machine; empty for the first one that answers queries
-   * @param ifNoGroup runs before the future fails because the group does not exist
+   * @param question counts in the bounds of the sender until the answer has arrived
    */
-  CompletableFuture<byte[]> query(
+  public CompletableFuture<Integer> countShards(String name, byte[] question, Duration timeout) {
+    GroupKey key = GroupKey.of(name);
+    RequestRouter<?> router = routers.apply(0);
+    Query count =
+        router.newQuery(
+            key,
+            GroupRequest.Kind.FEED_CALL,
+            0,
+            question,
+            ReadConsistency.LOCAL,
+            timeout,
+            () -> {});
+    return count
+        .futureUnless(held.add(count))
+        .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
+  }
+
+  /**
+   * See {@link RequestRouter#query}. Queries have no order, so the node that answers one finds the
+   * group of its name.
+   */
+  public CompletableFuture<byte[]> query(
       GroupKey group,
       OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
       Duration timeout,
-      Runnable ifNoGroup);
-
-  /** Like the other {@code query}, for a caller that needs only the future. */
-  default CompletableFuture<byte[]> query(
-      GroupKey group,
-      OptionalInt machine,
-      byte[] question,
-      ReadConsistency consistency,
-      Duration timeout) {
-    return query(group, machine, question, consistency, timeout, () -> {});
+      Runnable ifNoGroup) {
+    return routers
+        .apply(group.id())
+        .query(group, machine, question, consistency, timeout, ifNoGroup);
   }
 
-  /** See {@link io.github.skywalker.api.GroupHandle#version(int)}. */
-  CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout);
+  public CompletableFuture<NodeInfo> master(GroupKey group, Duration timeout) {
+    return routers.apply(group.id()).master(group, timeout);
+  }
 
-  /** See {@link io.github.skywalker.api.GroupHandle#master}. */
-  CompletableFuture<NodeInfo> master(GroupKey group, Duration timeout);
+  public CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout) {
+    return routers.apply(group.id()).version(group, machine, timeout);
+  }
 
-  /** Returns the object that repeats the calls of this node or client. */
-  Calls calls();
+  /** One router holds all calls, so that their bound is that of the node. */
+  public Calls calls() {
+    return routers.apply(0).calls();
+  }
 
-  /** Returns a future that the callback of a proposal to a group will complete. */
-  <R> CompletableFuture<R> newFuture(GroupKey group);
+  /** A proposal that is held will most likely get the last id of its name, and its callbacks. */
+  public <R> CompletableFuture<R> newFuture(GroupKey group) {
+    int id = group.hasId() ? KnownGroups.NO_ID : groups.lastIdOf(group.name());
+    GroupKey key = id == KnownGroups.NO_ID ? group : GroupKey.of(id);
+    return routers.apply(key.id()).newFuture(key);
+  }
 
-  /** See {@link io.github.skywalker.api.GroupHandle#hasRoom}. */
-  boolean hasRoom(GroupKey group);
+  /** A group has no room while its proposals would wait behind proposals by key. */
+  public boolean hasRoom(GroupKey group) {
+    GroupKey key = groups.resolve(group);
+    return held.proposalsBefore(key) == null && routers.apply(key.id()).hasRoom(key);
+  }
 
-  /** See {@link io.github.skywalker.api.GroupHandle#awaitRoom}. */
-  CompletableFuture<Void> awaitRoom(GroupKey group);
+  public CompletableFuture<Void> awaitRoom(GroupKey group) {
+    GroupKey key = groups.resolve(group);
+    CompletableFuture<Void> before = held.proposalsBefore(key);
+    if (before == null) {
+      return routers.apply(key.id()).awaitRoom(key);
+    }
+    CompletableFuture<Void> room = newFuture(group);
+    var unused = before.thenCompose(left -> awaitRoom(group)).thenAccept(room::complete);
+    return room;
+  }
+
+  /** Called before a client changes to another cluster. */
+  void leaveCluster(String why) {
+    held.leaveCluster(why);
+  }
+
+  /** Ends the requests that no router has got yet. Call it before the routers are closed. */
+  public void close(String why) {
+    held.close(why);
+  }
 }

@@ -11,7 +11,6 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.proto.Purpose;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -57,25 +56,6 @@ public final class RoutedGroup implements GroupHandle {
     this.creation = creation;
     this.timeout = timeout;
     this.isTimeoutSet = isTimeoutSet;
-  }
-
-  /** Returns the handle of a client, which also creates its group through the router. */
-  public static RoutedGroup ofClient(
-      String name, RequestRouter<?> router, Feeds feeds, Duration timeout) {
-    return new RoutedGroup(
-        name,
-        router,
-        feeds,
-        (group, type, replicas) -> {
-          checkCreation(type, replicas);
-          return router.createGroup(group, Purpose.SINGLE, type, replicas, timeout);
-        },
-        timeout);
-  }
-
-  /** Returns the same handle with another sender for its requests. */
-  public RoutedGroup through(RequestSender other) {
-    return new RoutedGroup(key.name(), other, feeds, creation, timeout, isTimeoutSet);
   }
 
   /** Throws an {@link IllegalArgumentException} if no cluster can create such a group. */
@@ -142,13 +122,13 @@ public final class RoutedGroup implements GroupHandle {
 
   @Override
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return sender.query(key, OptionalInt.empty(), question, consistency, timeout);
+    return sender.query(key, OptionalInt.empty(), question, consistency, timeout, () -> {});
   }
 
   @Override
   public CompletableFuture<byte[]> query(
       int machineId, byte[] question, ReadConsistency consistency) {
-    return sender.query(key, OptionalInt.of(machineId), question, consistency, timeout);
+    return sender.query(key, OptionalInt.of(machineId), question, consistency, timeout, () -> {});
   }
 
   @Override

@@ -5,21 +5,22 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.GroupHandle;
-import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestSender;
 import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.requests.ShardCounts;
+import io.github.skywalker.util.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a key. Each call finds the key's shard anew. Rule G29. Thread: any. */
@@ -31,33 +32,29 @@ final class KeyHandle implements GroupHandle {
 
   KeyHandle(RoutedShards shards, byte[] key) {
     this.shards = shards;
-    this.requests = shards.sender().requests;
-    this.counts = shards.sender().counts;
+    this.requests = shards.handles().sender();
+    this.counts = requests.counts();
     this.key = key;
   }
 
-  private GroupKey among(List<GroupKey> groups) {
-    return ShardCounts.among(groups, key);
+  private GroupKey among(int count) {
+    return GroupKey.of(new Shard(shards.name(), Shard.indexOf(key, count), count).group());
+  }
+
+  /** Asks the cluster for the group of the key. */
+  private CompletableFuture<GroupKey> find() {
+    return shards.count().thenApply(this::among);
   }
 
   /** Returns the group of the key; null while the number of shards is unknown. */
   private @Nullable GroupKey group() {
-    List<GroupKey> groups = counts.groupsOf(shards.name());
-    return groups == null ? null : among(groups);
+    return counts.groupOf(shards.name(), key);
   }
 
-  /** Returns a group that selects the callback thread. */
-  private GroupKey groupOfCallbacks() {
+  /** Returns the group of the key, or else the name under which its requests wait. */
+  private GroupKey groupOrShards() {
     GroupKey group = group();
     return group == null ? GroupKey.of(shards.name()) : group;
-  }
-
-  private void hold(
-      int bytes,
-      Duration timeout,
-      BiConsumer<GroupKey, Duration> send,
-      BiConsumer<Status, String> fail) {
-    counts.hold(shards.name(), key, bytes, timeout, send, fail);
   }
 
   private void noteEnd(Status status) {
@@ -68,8 +65,8 @@ final class KeyHandle implements GroupHandle {
 
   @Override
   public String name() {
-    List<GroupKey> groups = counts.lastGroupsOf(shards.name());
-    return groups == null ? shards.name() : among(groups).name();
+    GroupKey last = counts.lastGroupOf(shards.name(), key);
+    return last == null ? shards.name() : last.name();
   }
 
   @Override
@@ -80,44 +77,27 @@ final class KeyHandle implements GroupHandle {
   @Override
   public CompletableFuture<Integer> create(String type, int replicas) {
     RoutedGroup.checkCreation(type, replicas);
-    return shards
-        .askForGroups()
+    return find()
         .thenCompose(
-            groups -> shards.sender().creation.createGroup(among(groups).name(), type, replicas));
+            group -> shards.handles().shardCreation().createGroup(group.name(), type, replicas));
   }
 
   @Override
   public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
     requireNonNull(callback, "callback");
-    GroupKey group = group();
-    if (group != null) {
-      boolean setsTimeout = shards.isTimeoutSet() && options.timeout().isEmpty();
-      send(group, value, setsTimeout ? options.withTimeout(shards.timeout()) : options, callback);
-      return;
-    }
-    byte[] own = value.clone(); // The caller may use its array again.
-    hold(
-        own.length,
-        options.timeout().orElse(shards.timeout()),
-        (found, timeLeft) ->
-            send(
-                found,
-                own,
-                options.withTimeout(timeLeft),
-                result -> counts.outsideLock(() -> callback.done(result))),
-        (status, why) -> callback.done(ProposeResult.of(status, why)));
-  }
-
-  private void send(GroupKey group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    requests.propose(
-        group,
-        value,
-        how,
-        shards.timeout(),
+    boolean setsTimeout = shards.isTimeoutSet() && options.timeout().isEmpty();
+    ProposeOptions how = setsTimeout ? options.withTimeout(shards.timeout()) : options;
+    ProposeCallback noting =
         result -> {
           noteEnd(result.status());
           callback.done(result);
-        });
+        };
+    GroupKey group = group();
+    if (group != null) {
+      requests.propose(group, value, how, shards.timeout(), noting);
+    } else {
+      requests.proposeByKey(shards.name(), key, value, how, shards.timeout(), noting);
+    }
   }
 
   @Override
@@ -136,24 +116,12 @@ final class KeyHandle implements GroupHandle {
 
   @Override
   public CompletableFuture<NodeInfo> master() {
-    CompletableFuture<NodeInfo> master = newFuture();
-    pass(
-        shards
-            .askForGroups()
-            .thenCompose(groups -> requests.master(among(groups), shards.timeout())),
-        master);
-    return master;
+    return pass(find().thenCompose(group -> requests.master(group, shards.timeout())));
   }
 
   @Override
   public CompletableFuture<Integer> version(int machineId) {
-    CompletableFuture<Integer> version = newFuture();
-    pass(
-        shards
-            .askForGroups()
-            .thenCompose(groups -> requests.version(among(groups), machineId, shards.timeout())),
-        version);
-    return version;
+    return pass(find().thenCompose(group -> requests.version(group, machineId, shards.timeout())));
   }
 
   @Override
@@ -180,72 +148,62 @@ final class KeyHandle implements GroupHandle {
           shards.timeout(),
           () -> noteEnd(Status.INVALID_NODE));
     }
-    CompletableFuture<byte[]> answer = newFuture();
-    if (counts.holdsLongerThan(shards.name(), shards.timeout())) {
-      // Held requests end in their order, so the timeout of a lookup must end this query.
-      var unused = shards.askForGroups().whenComplete((groups, failure) -> fail(answer, failure));
-    }
     byte[] own = question.clone(); // The caller may use its array again.
-    hold(
-        own.length,
-        shards.timeout(),
-        (group, timeout) -> pass(requests.query(group, machine, own, consistency, timeout), answer),
-        (status, why) ->
-            answer.completeExceptionally(
-                new NodeException(status == Status.CANCELLED ? Status.TIMEOUT : status, why)));
-    return answer;
+    Clock clock = requests.clock();
+    long deadline = clock.nanos() + shards.timeout().toNanos();
+    return pass(
+        requests
+            .countShards(shards.name(), own, shards.timeout())
+            .thenCompose(
+                count ->
+                    requests.query(
+                        among(count),
+                        machine,
+                        own,
+                        consistency,
+                        Duration.ofNanos(deadline - clock.nanos()),
+                        () -> {})));
   }
 
-  private static void fail(CompletableFuture<?> answer, @Nullable Throwable failure) {
-    if (failure != null) {
-      ControlResult why = ControlResult.ofFailure(failure);
-      answer.completeExceptionally(new NodeException(why.status(), why.detail()));
-    }
-  }
-
-  private <T extends @Nullable Object> void pass(
-      CompletableFuture<T> from, CompletableFuture<T> to) {
+  /** Returns a future of this handle that ends like another one. */
+  private <T extends @Nullable Object> CompletableFuture<T> pass(CompletableFuture<T> from) {
+    CompletableFuture<T> to = newFuture();
     var unused =
         from.whenComplete(
             (value, failure) -> {
               if (failure == null) {
-                counts.outsideLock(() -> to.complete(value));
+                to.complete(value);
               } else {
                 noteEnd(ControlResult.ofFailure(failure).status());
-                counts.outsideLock(() -> to.completeExceptionally(failure));
+                to.completeExceptionally(
+                    failure instanceof CompletionException ? failure.getCause() : failure);
               }
             });
+    return to;
   }
 
   /** While the number is unknown, one proposal has room. Its result tells if no shards exist. */
   @Override
   public boolean hasRoom() {
-    GroupKey group = group();
-    return group != null ? requests.hasRoom(group) : !counts.holdsRequests(shards.name());
+    return requests.hasRoom(groupOrShards());
   }
 
   @Override
   public CompletableFuture<Void> awaitRoom() {
-    if (!counts.holdsRequests(shards.name())) {
-      return requests.awaitRoom(groupOfCallbacks());
-    }
-    CompletableFuture<Void> room = newFuture();
-    hold(
-        0,
-        shards.timeout(),
-        (group, timeLeft) -> pass(requests.awaitRoom(group), room),
-        (status, why) -> room.complete(null));
-    return room;
+    CompletableFuture<Void> room = requests.awaitRoom(groupOrShards());
+    return group() != null
+        ? room
+        : pass(room.thenCompose(sent -> requests.awaitRoom(groupOrShards())));
   }
 
   @Override
   public GroupFeed feed() {
-    return shards.sender().feeds.ofKey(key, () -> shards.askForGroups().thenApply(this::among));
+    return shards.handles().feeds().ofKey(key, this::find);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
-    return requests.newFuture(groupOfCallbacks());
+    return requests.newFuture(groupOrShards());
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Shards;
-import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RoutedGroup;
 import java.time.Duration;
 import java.util.List;
@@ -18,32 +17,26 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param isTimeoutSet whether the caller has set the timeout, so that it replaces that of a group
  */
-record RoutedShards(ShardSender sender, String name, Duration timeout, boolean isTimeoutSet)
+record RoutedShards(Handles handles, String name, Duration timeout, boolean isTimeoutSet)
     implements Shards {
 
   @Override
   public RoutedShards withTimeout(Duration time) {
-    return new RoutedShards(sender, name, RoutedGroup.checkTimeout(this, time), true);
+    return new RoutedShards(handles, name, RoutedGroup.checkTimeout(this, time), true);
   }
 
   @Override
   public CompletableFuture<Void> create(String type, int count, int replicas) {
-    int cluster = sender.counts.cluster();
-    return sender
-        .creation
+    return handles
+        .shardCreation()
         // The catalog creates all shards with the first one. Rule G28.
         .createGroup(new Shard(name, 0, count).group(), type, replicas)
-        .thenAccept(id -> sender.counts.learn(name, count, cluster));
-  }
-
-  /** Asks the cluster for the groups of the shards. */
-  CompletableFuture<List<GroupKey>> askForGroups() {
-    return sender.counts.ask(name, timeout);
+        .thenAccept(id -> handles.sender().counts().learn(name, count));
   }
 
   @Override
   public CompletableFuture<Integer> count() {
-    return askForGroups().thenApply(List::size);
+    return handles.sender().countShards(name, new byte[0], timeout);
   }
 
   @Override
@@ -58,12 +51,14 @@ record RoutedShards(ShardSender sender, String name, Duration timeout, boolean i
 
   @Override
   public CompletableFuture<List<GroupHandle>> all() {
-    return askForGroups().thenApply(groups -> groups.stream().map(this::handleOf).toList());
+    return count()
+        .thenApply(
+            count -> new Shard(name, 0, count).allGroups().stream().map(this::handleOf).toList());
   }
 
-  private GroupHandle handleOf(GroupKey group) {
+  private GroupHandle handleOf(String group) {
     GroupHandle handle =
-        new RoutedGroup(group.name(), sender.ordered(), sender.feeds, sender.creation, timeout);
+        new RoutedGroup(group, handles.sender(), handles.feeds(), handles.shardCreation(), timeout);
     return isTimeoutSet ? handle.withTimeout(timeout) : handle;
   }
 

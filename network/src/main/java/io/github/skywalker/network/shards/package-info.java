@@ -2,9 +2,8 @@
  * Shards, as a layer over the requests and feeds of a node or a client.
  *
  * <p>The names of the shards' groups contain their number, and the catalog stores nothing else
- * about them. {@code ShardCounts} asks for that number, remembers it, and holds requests until it
- * is known. {@code KeyHandle} then sends each request to the group of its key. Proposals that name
- * a group pass the {@code OrderedSender}, which keeps them behind the held requests.
+ * about them. The {@code RequestSender} asks for that number, remembers it, and holds requests
+ * until it is known. {@code KeyHandle} then sends each request to the group of its key.
  */
 @NullMarked
 package io.github.skywalker.network.shards;

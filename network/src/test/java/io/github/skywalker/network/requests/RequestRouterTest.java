@@ -96,7 +96,12 @@ final class RequestRouterTest {
     return Stream.generate(
             () ->
                 router.query(
-                    GROUP, OptionalInt.empty(), question, ReadConsistency.LINEARIZABLE, TIMEOUT))
+                    GROUP,
+                    OptionalInt.empty(),
+                    question,
+                    ReadConsistency.LINEARIZABLE,
+                    TIMEOUT,
+                    () -> {}))
         .limit(count)
         .toList();
   }
@@ -142,14 +147,16 @@ final class RequestRouterTest {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
     destinations.takeSent();
     var unused =
-        router.query(GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
+        router.query(
+            GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT, () -> {});
     unused =
         router.query(
             GroupKey.of("b"),
             OptionalInt.empty(),
             new byte[0],
             ReadConsistency.LINEARIZABLE,
-            TIMEOUT);
+            TIMEOUT,
+            () -> {});
     assertEquals(2, answer(new byte[0]));
     loop.advance(TIMEOUT);
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
@@ -241,7 +248,9 @@ final class RequestRouterTest {
   @Test
   void proposalsUntilKnownNeedNoRequestIdsAndShareARequestWithPlainOnes() {
     openSessionWithRuns();
-    GroupHandle group = RoutedGroup.ofClient(GROUP.name(), router, null, TIMEOUT);
+    RequestSender sender =
+        new RequestSender(KnownGroups.NONE, id -> router, loop, loop, refusal -> {});
+    GroupHandle group = new RoutedGroup(GROUP.name(), sender, null, null, TIMEOUT);
     for (int i = 0; i < 50; i++) {
       var unused = group.propose(new byte[1], ProposeOptions.DEFAULT);
       unused = group.propose(new byte[1]);

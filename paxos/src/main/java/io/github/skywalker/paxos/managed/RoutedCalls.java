@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupHandle;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -10,9 +9,7 @@ import io.github.skywalker.api.Shards;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.network.requests.RoutedGroup;
-import io.github.skywalker.network.shards.ShardSender;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.feed.StaticFeeds;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
@@ -31,26 +28,16 @@ public final class RoutedCalls {
 
   private final ClusterView view;
   private final NodeRouters routers;
-  private final CatalogCalls calls;
   private final RoutedFeeds feeds;
-  private final ShardSender shards;
+  private final Handles handles;
 
   RoutedCalls(NodeResources resources, ClusterView view, NodeRouters routers, CatalogCalls calls) {
     this.view = view;
     this.routers = routers;
-    this.calls = calls;
     this.feeds = createFeeds(resources);
-    NodeOptions options = resources.options();
-    this.shards =
-        new ShardSender(
-            routers.sender(),
-            feeds,
-            calls::createShards,
-            routers.shardLookup(),
-            calls::nameOf,
-            resources.clock(),
-            new RequestRouter.Limits(options.maxPendingProposals(), options.maxPendingBytes()),
-            DEFAULT_TIMEOUT);
+    this.handles =
+        new Handles(
+            routers.sender(), feeds, calls::createGroup, calls::createShards, DEFAULT_TIMEOUT);
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {
@@ -79,17 +66,17 @@ public final class RoutedCalls {
 
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    shards.ordered().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
+    routers.sender().propose(GroupKey.of(group), value, how, DEFAULT_TIMEOUT, callback);
   }
 
   /** See {@link io.github.skywalker.api.LocalReplica#hasRoom}. */
   public boolean hasRoom(int group) {
-    return shards.ordered().hasRoom(GroupKey.of(group));
+    return routers.sender().hasRoom(GroupKey.of(group));
   }
 
   /** See {@link io.github.skywalker.api.LocalReplica#awaitRoom}. */
   public CompletableFuture<Void> awaitRoom(int group) {
-    return shards.ordered().awaitRoom(GroupKey.of(group));
+    return routers.sender().awaitRoom(GroupKey.of(group));
   }
 
   /** Returns a future that the callback of a routed proposal will complete. */
@@ -99,12 +86,12 @@ public final class RoutedCalls {
 
   /** See {@link io.github.skywalker.api.Node#group}. */
   public GroupHandle group(String name) {
-    return new RoutedGroup(name, shards.ordered(), feeds, calls::createGroup, DEFAULT_TIMEOUT);
+    return handles.group(name);
   }
 
   /** See {@link io.github.skywalker.api.Node#shards}. */
   public Shards shards(String name) {
-    return shards.shards(name);
+    return handles.shards(name);
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */
@@ -122,7 +109,13 @@ public final class RoutedCalls {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     return routers
         .sender()
-        .query(GroupKey.of(group), machine, question, consistency, timeoutOf(view.local(group)));
+        .query(
+            GroupKey.of(group),
+            machine,
+            question,
+            consistency,
+            timeoutOf(view.local(group)),
+            () -> {});
   }
 
   private static Duration timeoutOf(@Nullable Group group) {

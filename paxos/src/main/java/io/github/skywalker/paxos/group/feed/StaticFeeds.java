@@ -8,6 +8,7 @@ import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.CallRequest;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.Group;
@@ -87,7 +88,7 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
       return group
           .reads()
           .ask(consistency, GroupCalls.question(group, call, FeedAnswer.getDefaultInstance()))
-          .thenApply(FeedCalls::parse);
+          .thenApply(Replies::feedAnswer);
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));

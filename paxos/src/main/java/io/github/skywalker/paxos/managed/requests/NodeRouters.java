@@ -6,12 +6,11 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.NodeSender;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.RequestSender;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
-import io.github.skywalker.network.shards.ShardLookup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.messages.MessageCalls;
@@ -72,7 +71,7 @@ public final class NodeRouters {
   private final RequestRouter<Integer> catalog;
 
   private final GroupsInCatalog groups;
-  private final NodeSender sender;
+  private final RequestSender sender;
   private final Watches<Integer> watches;
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
 
@@ -122,7 +121,8 @@ public final class NodeRouters {
             ~seed);
     ofCatalog.all.add(catalog);
     this.groups = new GroupsInCatalog(view, options.lease().multipliedBy(2));
-    this.sender = new NodeSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
+    this.sender =
+        new RequestSender(groups, this::usersOf, shardOf(0).loop, clock, results::refused);
     this.watches = new Watches<>(shardOf(0).loop, clock, shardOf(0).destinations, seed + 2);
     this.relayServer = new RelayServer(resources, view, server);
     this.relay = new RequestRelay(resources, network, view, server, seed);
@@ -137,7 +137,7 @@ public final class NodeRouters {
   }
 
   /** Returns the sender of the application's requests. */
-  public NodeSender sender() {
+  public RequestSender sender() {
     return sender;
   }
 
@@ -154,11 +154,6 @@ public final class NodeRouters {
   /** Returns the calls of the application to feeds. */
   public FeedCalls feedCalls(Duration timeout) {
     return (key, call) -> FeedCalls.through(usersOf(key.id()), timeout).call(key, call);
-  }
-
-  /** Returns the application's lookups of shards. */
-  public ShardLookup shardLookup() {
-    return new ShardLookup(usersOf(Catalog.GROUP));
   }
 
   /** Returns the calls between groups. Their futures complete on the loop of the heartbeats. */

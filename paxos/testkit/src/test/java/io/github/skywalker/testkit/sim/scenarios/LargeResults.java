@@ -199,7 +199,8 @@ final class LargeResults {
                     OptionalInt.empty(),
                     question,
                     ReadConsistency.LINEARIZABLE,
-                    ClientProcess.TIMEOUT));
+                    ClientProcess.TIMEOUT,
+                    () -> {}));
     for (Host host : hosts) {
       send(
           "host " + host.id(),

@@ -11,7 +11,7 @@ import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.network.requests.RoutedGroup;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.simulation.Draws;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class ClientProcess implements Sender {
   private final Fabric fabric;
   private final SimClientTransport transport;
   private final ClientDestinations destinations;
-  private final Feeds feeds;
+  private final RoutedFeeds feeds;
   private final Loop loop = new Loop();
   private boolean isAlive = true;
 
@@ -120,7 +120,7 @@ public final class ClientProcess implements Sender {
   }
 
   public GroupHandle group(String name) {
-    return RoutedGroup.ofClient(name, destinations.router(), feeds, TIMEOUT);
+    return Handles.ofClient(destinations, feeds, TIMEOUT).group(name);
   }
 
   public SimClientTransport transport() {
@@ -142,7 +142,8 @@ public final class ClientProcess implements Sender {
   public CompletableFuture<byte[]> query(String group, ReadConsistency consistency) {
     return destinations
         .router()
-        .query(GroupKey.of(group), OptionalInt.empty(), new byte[0], consistency, TIMEOUT);
+        .query(
+            GroupKey.of(group), OptionalInt.empty(), new byte[0], consistency, TIMEOUT, () -> {});
   }
 
   /** Runs each task as one event. */

@@ -6,18 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Rule E16, with one group, a catalog that the test plays, and room for four requests. */
-final class NodeSenderTest {
+final class RequestSenderTest {
   private static final int ID = 7;
   private static final GroupKey BY_ID = GroupKey.of(ID);
   private static final GroupKey BY_NAME = GroupKey.of("a");
@@ -28,8 +30,8 @@ final class NodeSenderTest {
   private final List<CompletableFuture<Void>> catchUps = new ArrayList<>();
   private final RequestRouter<String> router =
       new RequestRouter<>(loop, loop, new Replica(), loop, new RequestRouter.Limits(4, 100), 1);
-  private final NodeSender sender =
-      new NodeSender(new Copy(), id -> router, loop, loop, refusal -> {});
+  private final RequestSender sender =
+      new RequestSender(new Copy(), id -> router, loop, loop, refusal -> {});
   private boolean isKnown;
   private boolean isOld;
   private boolean isSilent;
@@ -76,7 +78,7 @@ final class NodeSenderTest {
   private final class Replica implements Destinations<String> {
     @Override
     public String pick(GroupKey group, String preferred, String failed) {
-      assertEquals(BY_ID, group);
+      assertTrue(group.equals(BY_ID) || group.id() == Catalog.GROUP, group::toString);
       return "node";
     }
 
@@ -120,14 +122,34 @@ final class NodeSenderTest {
     loop.run();
   }
 
+  @Test
+  void proposalsByKeyThatFillTheBoundsLeaveRoomForTheirLookup() {
+    isSilent = true;
+    for (int i = 0; i < 6; i++) {
+      sender.proposeByKey(
+          "s",
+          new byte[1],
+          new byte[1],
+          ProposeOptions.DEFAULT,
+          ofSeconds(1),
+          result -> results.add(result.status().name()));
+    }
+    List<String> refused = List.copyOf(results);
+    assertEquals(List.of("OVERLOADED", "OVERLOADED"), refused);
+
+    loop.advance(ofSeconds(2));
+
+    assertEquals(Collections.nCopies(4, "CANCELLED"), results.subList(2, 6));
+  }
+
   /** Otherwise a callback could wait for that future, which would block the group for good. */
   @Test
   void theFutureOfAHeldProposalBelongsToTheCallbacksOfItsLastId() {
     isKnown = true;
     isOld = true;
     List<Integer> asked = new ArrayList<>();
-    NodeSender watched =
-        new NodeSender(
+    RequestSender watched =
+        new RequestSender(
             new Copy(),
             id -> {
               asked.add(id);
