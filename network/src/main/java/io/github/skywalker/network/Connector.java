@@ -3,9 +3,6 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.util.ExceptionText;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
@@ -18,9 +15,8 @@ final class Connector {
   private static final Pattern SYSTEM_CALL =
       Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
 
-  private final EventLoop loop;
   private final ConnectionLoops loops;
-  private final Bootstrap client;
+  private final Transport transport;
   private final Resolver resolver;
   private final Handshake handshake;
   private final @Nullable Tls tls;
@@ -35,9 +31,8 @@ final class Connector {
       @Nullable Tls tls,
       Reporter reporter,
       Timeouts timeouts) {
-    this.loop = transport.loop();
     this.loops = loops;
-    this.client = transport.client();
+    this.transport = transport;
     this.resolver = resolver;
     this.handshake = handshake;
     this.tls = tls;
@@ -46,7 +41,7 @@ final class Connector {
   }
 
   EventLoop loop() {
-    return loop;
+    return transport.loop();
   }
 
   /** Creates a connection to an address of a peer, without connecting it. */
@@ -57,7 +52,7 @@ final class Connector {
   /** Starts to connect. The connection reports the result to its link. */
   void connect(OutgoingConnection connection) {
     Member to = connection.address();
-    resolver.resolve(to.host(), to.port(), loop, address -> connect(connection, address));
+    resolver.resolve(to.host(), to.port(), 0, loop(), address -> connect(connection, address));
   }
 
   private void connect(OutgoingConnection connection, InetSocketAddress address) {
@@ -68,25 +63,9 @@ final class Connector {
       connection.unreachable("the host name cannot be resolved");
       return;
     }
-    client
-        .clone()
-        .handler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                if (tls != null) {
-                  channel.pipeline().addLast(tls.handler(true, address));
-                }
-                channel.pipeline().addLast(new FrameDecoder(Handshake.MAX_HELLO_BYTES), connection);
-              }
-            })
-        .connect(address)
-        .addListener(
-            connected -> {
-              if (connected.cause() != null) {
-                connection.unreachable(reason(connected.cause()));
-              }
-            });
+    var unused =
+        transport.connect(
+            address, tls, Handshake.MAX_HELLO_BYTES, connection, connection::unreachable);
   }
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */

@@ -14,9 +14,7 @@ import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
@@ -193,28 +191,8 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       if (!lines.contains(this)) {
         return;
       }
-      ChannelFuture connecting =
-          transport
-              .client()
-              .handler(
-                  new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel made) {
-                      if (tls != null) {
-                        made.pipeline().addLast(tls.handler(true, address));
-                      }
-                      made.pipeline()
-                          .addLast(new FrameDecoder(Handshake.MAX_CARD_BYTES), new Handler());
-                    }
-                  })
-              .connect(address);
-      channel = connecting.channel();
-      connecting.addListener(
-          done -> {
-            if (done.cause() != null) {
-              close(Connector.reason(done.cause()));
-            }
-          });
+      channel =
+          transport.connect(address, tls, Handshake.MAX_CARD_BYTES, new Handler(), this::close);
     }
 
     @Override

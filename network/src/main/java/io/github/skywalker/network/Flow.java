@@ -54,7 +54,7 @@ public interface Flow {
     return 0;
   }
 
-  /** Returns the state of the bulk lane to a peer; null if the peer sends no receipts. */
+  /** Returns the state of the bulk lane to a peer; null if the peer is not connected. */
   default @Nullable Bulk bulk(int node) {
     return null;
   }

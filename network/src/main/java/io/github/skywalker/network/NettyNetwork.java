@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -231,17 +230,12 @@ public final class NettyNetwork implements Network {
 
   /** Runs a task on the network loop, unless the network is closed. */
   private void execute(Runnable task) {
-    try {
-      transport
-          .loop()
-          .execute(
-              () -> {
-                if (!closed.get()) {
-                  task.run();
-                }
-              });
-    } catch (RejectedExecutionException ended) {
-      // The network is closed.
-    }
+    Dialer.executeUnlessClosed(
+        transport.loop(),
+        () -> {
+          if (!closed.get()) {
+            task.run();
+          }
+        });
   }
 }

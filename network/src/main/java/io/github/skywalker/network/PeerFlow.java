@@ -18,8 +18,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flow control for one peer: its probes, its bulk queue and its fragments. It is active while a
- * process is connected that has said that it knows flow control.
+ * The flow control for one peer: its probes, its bulk queue and its fragments. It is active while
+ * the peer is connected.
  *
  * <p>Thread: any. All methods are synchronized, and call only the network below.
  */

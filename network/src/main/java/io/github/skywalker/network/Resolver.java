@@ -49,17 +49,9 @@ final class Resolver implements AutoCloseable {
   /**
    * Resolves a host name. The result for a numeric address is available immediately.
    *
+   * @param turn selects one of its addresses
    * @param loop the loop that runs {@code found}
    * @param found receives the address, which is unresolved if the name does not exist
-   */
-  void resolve(String host, int port, Executor loop, Consumer<InetSocketAddress> found) {
-    resolve(host, port, 0, loop, found);
-  }
-
-  /**
-   * Resolves a host name to one of its addresses.
-   *
-   * @param turn selects the address
    */
   void resolve(String host, int port, int turn, Executor loop, Consumer<InetSocketAddress> found) {
     byte[] numbers = NetUtil.createByteArrayFromIpAddressString(host);
@@ -74,19 +66,12 @@ final class Resolver implements AutoCloseable {
       }
       return;
     }
-    try {
-      threads.execute(
-          () -> {
-            InetSocketAddress address = lookUp(host, port, turn);
-            try {
-              loop.execute(() -> found.accept(address));
-            } catch (RejectedExecutionException closed) {
-              // The network is closed.
-            }
-          });
-    } catch (RejectedExecutionException closed) {
-      // The network is closed.
-    }
+    Dialer.executeUnlessClosed(
+        threads,
+        () -> {
+          InetSocketAddress address = lookUp(host, port, turn);
+          Dialer.executeUnlessClosed(loop, () -> found.accept(address));
+        });
   }
 
   /** See {@link Network#resolve}. The future is completed by a thread of this object. */

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>The receiver judges the prompt lane, because only it can tell a silent connection from a slow
  * one: the answer to a heartbeat may wait behind a large message, whose bytes keep arriving.
  *
- * <p>A <em>ping</em> is a {@link BulkMark} without a boot count, which all versions with flow
- * control return at once.
+ * <p>A <em>ping</em> is a {@link BulkMark} without a boot count, which the peer returns at once.
  *
  * <p>Thread: network loop.
  */

@@ -2,6 +2,10 @@ package io.github.skywalker.network;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
@@ -11,7 +15,10 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,8 +75,40 @@ final class Transport {
     return loop;
   }
 
+  /**
+   * Begins to connect, and returns the channel.
+   *
+   * @param handler gets the frames, of which the first has at most {@code maxFrameBytes}
+   * @param failed gets the reason if no connection can be established
+   */
+  Channel connect(
+      InetSocketAddress address,
+      @Nullable Tls tls,
+      int maxFrameBytes,
+      ChannelHandler handler,
+      Consumer<String> failed) {
+    ChannelHandler pipeline =
+        new ChannelInitializer<Channel>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            if (tls != null) {
+              channel.pipeline().addLast(tls.handler(true, address));
+            }
+            channel.pipeline().addLast(new FrameDecoder(maxFrameBytes), handler);
+          }
+        };
+    ChannelFuture connecting = client().handler(pipeline).connect(address);
+    connecting.addListener(
+        done -> {
+          if (done.cause() != null) {
+            failed.accept(Connector.reason(done.cause()));
+          }
+        });
+    return connecting.channel();
+  }
+
   /** Returns the settings for outgoing connections. */
-  Bootstrap client() {
+  private Bootstrap client() {
     Bootstrap client =
         new Bootstrap()
             .group(loop)

@@ -15,7 +15,7 @@ final class ResolverTest {
   private static InetSocketAddress resolve(String address) {
     List<InetSocketAddress> found = new ArrayList<>();
     try (Resolver resolver = new Resolver("resolver under test")) {
-      resolver.resolve(address, 7_000, Runnable::run, found::add);
+      resolver.resolve(address, 7_000, 0, Runnable::run, found::add);
     }
     assertEquals(1, found.size(), "A numeric address is resolved at once");
     return found.get(0);

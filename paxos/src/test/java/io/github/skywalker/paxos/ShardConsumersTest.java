@@ -28,7 +28,6 @@ import io.github.skywalker.paxos.virtual.VirtualBed;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -96,18 +95,13 @@ final class ShardConsumersTest {
         .toList();
   }
 
-  private void start(boolean hasOldFormat) throws IOException {
+  private void start() throws IOException {
     cluster = new ManagedCluster(directory, 3);
     cluster.managedOptions =
         managed ->
             managed
                 .groupType(TYPE, group -> group.machine(new Emitter()))
                 .clientsMaySubscribe(true);
-    for (int place = 0; hasOldFormat && place < 3; place++) {
-      cluster.start(place); // Alone, so that it founds no cluster.
-      cluster.stop(place);
-      Files.writeString(cluster.dataDirectory(place).resolve("made-for-format"), "7");
-    }
     cluster.startFirst(3);
     client = VirtualClient.connect(cluster.address(0), cluster.address(1));
     shards = client.shards(NAME);
@@ -162,7 +156,7 @@ final class ShardConsumersTest {
   /** Such a program misses no event, and version 0.7.0 runs it. */
   @Test
   void aConsumerOfAWholeShardMayCommitThroughEachKey() throws IOException {
-    start(false);
+    start();
     assertEquals(Status.OK, shards.of(ONE).propose(new byte[1]).join().status());
     GroupFeed shard = shards.all().join().get(0).feed();
 
@@ -176,7 +170,7 @@ final class ShardConsumersTest {
 
   @Test
   void aConsumerBelongsToItsKeyUntilItIsRemoved() throws IOException {
-    start(false);
+    start();
     FeedEvent event = first(feedOf(ONE).forConsumer(SEARCH));
 
     assertEquals(Reason.REFUSED, endOf(feedOf(NEIGHBOUR).forConsumer(SEARCH)));
@@ -192,7 +186,7 @@ final class ShardConsumersTest {
 
   @Test
   void theKeyStaysThroughCommitsByNameCheckpointsAndRestarts() throws IOException {
-    start(false);
+    start();
     FeedEvent event = first(feedOf(ONE).forConsumer(SEARCH));
     client.feeds().group(event.group()).commit(SEARCH, event.position()).join();
     int id = cluster.catalog(0).findGroup(event.group()).join();
@@ -205,16 +199,9 @@ final class ShardConsumersTest {
   }
 
   @Test
-  void aConsumerFromBeforeTheUpgradeGoesToItsNextKey() throws IOException {
-    start(true);
-    FeedPosition position = first(feedOf(ONE).forConsumer(SEARCH)).position();
-    assertEquals(position, first(feedOf(NEIGHBOUR).forConsumer(SEARCH)).position());
-
-    assertEquals(7, cluster.node(0).formats().enabled());
-    cluster.node(0).control().finalizeUpgrade().join();
-    Wait.seconds(10)
-        .until(
-            () -> cluster.runningNodes().stream().allMatch(node -> node.formats().isFinalized()));
+  void aConsumerWithoutAKeyGoesToItsNextKey() throws IOException {
+    start();
+    FeedPosition position = first(shards.all().join().get(0).feed().forConsumer(SEARCH)).position();
 
     assertEquals(position, first(feedOf(NEIGHBOUR).forConsumer(SEARCH)).position());
     assertEquals(Reason.REFUSED, endOf(feedOf(ONE).forConsumer(SEARCH)));
@@ -223,7 +210,7 @@ final class ShardConsumersTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 1, 5})
   void eachConsumerLearnsThatItsShardsWereCreatedAgain(int count) throws IOException {
-    start(false);
+    start();
     FeedEvent old = first(feedOf(ONE).forConsumer(SEARCH));
     feedOf(ONE).commit(SEARCH, old.position()).join();
     cluster.catalog(0).deleteGroup(NAME).join();
@@ -240,7 +227,7 @@ final class ShardConsumersTest {
 
   @Test
   void aConsumerOfAllShardsIsToldInEachNewOneAndThenForgotten() throws IOException {
-    start(false);
+    start();
     List.of(ONE, DISTANT).forEach(key -> first(feedOf(key).forConsumer(SEARCH)));
     cluster.catalog(0).deleteGroup(NAME).join();
     create(3);

@@ -497,20 +497,6 @@ final class ShardsTest {
   }
 
   @Test
-  void aBurstOfFirstQueriesSharesItsLookups() {
-    created(2);
-    VirtualClient client = connect();
-    Shards shards = client.shards(NAME);
-
-    keys(500).stream()
-        .map(key -> shards.of(key).query(ALL))
-        .toList()
-        .forEach(CompletableFuture::join);
-
-    assertTrue(client.dialer().requests < 20, () -> client.dialer().requests + " requests");
-  }
-
-  @Test
   void aHeldQueryEndsAtItsTimeoutBehindARequestWithALongerOne() {
     created(2);
     Shards shards = ofNewClient();

@@ -88,14 +88,15 @@ final class FeedReader {
   }
 
   void start() {
-    GroupFinder only = selection.group();
-    if (only == null) {
-      list(true);
-    } else if (only instanceof GroupFinder.Fixed fixed) {
+    if (selection.group() instanceof GroupFinder.Fixed fixed) {
       start(fixed.group());
-    } else {
+    } else if (selection.group() instanceof GroupFinder.OfKey key) {
       call(
-          only::find, this::start, (reason, detail) -> fail(new FeedException(reason, "", detail)));
+          key.lookup(),
+          this::start,
+          (reason, detail) -> fail(new FeedException(reason, "", detail)));
+    } else {
+      list(true);
     }
   }
 

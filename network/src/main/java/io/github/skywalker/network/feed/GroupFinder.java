@@ -6,32 +6,14 @@ import java.util.function.Supplier;
 
 /** Finds the group of a feed. Thread: any. */
 sealed interface GroupFinder {
-  /** Returns the group. The future fails with a {@code NodeException}. */
-  CompletableFuture<GroupKey> find();
+  /** A group that is known. */
+  record Fixed(GroupKey group) implements GroupFinder {}
 
   /**
-   * Identifies the key to which the feed's consumers belong; 0 if they belong to none. Rule G29.
+   * The shard of a key, which takes a request.
+   *
+   * @param owner identifies the key, to which the feed's consumers belong. Rule G29.
+   * @param lookup returns the group. Its future fails with a {@code NodeException}.
    */
-  long owner();
-
-  /** A group that is known. */
-  record Fixed(GroupKey group) implements GroupFinder {
-    @Override
-    public CompletableFuture<GroupKey> find() {
-      return CompletableFuture.completedFuture(group);
-    }
-
-    @Override
-    public long owner() {
-      return 0;
-    }
-  }
-
-  /** The shard of a key, which takes a request. */
-  record OfKey(long owner, Supplier<CompletableFuture<GroupKey>> lookup) implements GroupFinder {
-    @Override
-    public CompletableFuture<GroupKey> find() {
-      return lookup.get();
-    }
-  }
+  record OfKey(long owner, Supplier<CompletableFuture<GroupKey>> lookup) implements GroupFinder {}
 }

@@ -90,8 +90,10 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
   }
 
   private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
-    return group instanceof GroupFinder.Fixed fixed
-        ? feeds.calls.call(fixed.group(), call)
-        : group.find().thenCompose(found -> feeds.calls.call(found, call.setOwner(group.owner())));
+    return group instanceof GroupFinder.OfKey key
+        ? key.lookup()
+            .get()
+            .thenCompose(found -> feeds.calls.call(found, call.setOwner(key.owner())))
+        : feeds.calls.call(((GroupFinder.Fixed) group).group(), call);
   }
 }

@@ -17,9 +17,9 @@ record Selection(@Nullable GroupFinder group, String type, ByteString prefix, St
     return group == null;
   }
 
-  /** See {@link GroupFinder#owner}. */
+  /** Identifies the key to which the consumers belong; 0 if they belong to none. */
   long owner() {
-    return group == null ? 0 : group.owner();
+    return group instanceof GroupFinder.OfKey key ? key.owner() : 0;
   }
 
   /** The first position in each group. */

@@ -25,7 +25,7 @@ final class Attempts<T> {
 
   private static final long MAX_PAUSE_NANOS = 200_000_000;
 
-  /** The sequence number of a probe. Nodes of all versions return it, and execute nothing. */
+  /** The sequence number of a probe. */
   private static final long PROBE_SEQUENCE = -1;
 
   /** The probes that a node may leave unanswered after it has confirmed the attempt. */

@@ -68,16 +68,6 @@ public record CallRequest(
     return IntStream.range(0, count()).mapToObj(this::single).toList();
   }
 
-  /** Returns whether a value has more bytes than a limit. */
-  public boolean hasLargerValue(int maxBytes) {
-    for (int i = 0; i < values.size(); i++) {
-      if (values.get(i).size() > maxBytes) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Returns the result that precedes the answers to consecutive single requests. */
   public SessionReply done(int first, int count) {
     return new SessionReply(

@@ -184,7 +184,9 @@ final class Proposal implements Runnable {
     if (reply.groupMillis() <= 0) {
       return SKIPPED;
     }
-    return CallerRefusals.concern(how) ? CallerRefusals.TOO_MANY : AHEAD;
+    return how.requestId().filter(id -> !id.hasTime()).isPresent()
+        ? Replies.TOO_MANY_CALLERS
+        : AHEAD;
   }
 
   /** Final refusals with the status UNAVAILABLE concern a version. Rule U5. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.network.requests;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.GroupReply;
@@ -17,6 +18,16 @@ public final class Replies {
   /** The detail for a request of an unknown kind. */
   public static final String INVALID_KIND =
       "the kind or the sequence number of the request is invalid";
+
+  /**
+   * The result of a proposal with the request id of a new caller, for which the group has no room.
+   * Rule E20.
+   */
+  public static final ProposeResult TOO_MANY_CALLERS =
+      ProposeResult.of(
+          Status.OVERLOADED,
+          "the group has had 100,000 callers in the last 10 minutes, and this caller is new. Repeat"
+              + " the call later, and let each caller keep its id for all its calls");
 
   private Replies() {}
 

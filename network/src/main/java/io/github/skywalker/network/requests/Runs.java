@@ -1,5 +1,6 @@
 package io.github.skywalker.network.requests;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.List;
@@ -72,12 +73,13 @@ public final class Runs {
    * as it is.
    */
   public static List<GroupRequest> fit(GroupRequest request, int maxValueBytes) {
-    return hasLarger(request, maxValueBytes) ? divide(request) : List.of(request);
+    return hasLarger(request.getValuesList(), maxValueBytes) ? divide(request) : List.of(request);
   }
 
-  private static boolean hasLarger(GroupRequest run, int maxValueBytes) {
-    for (int i = 0; i < run.getValuesCount(); i++) {
-      if (run.getValues(i).size() > maxValueBytes) {
+  /** Returns whether a value has more bytes than a limit. */
+  public static boolean hasLarger(List<ByteString> values, int maxValueBytes) {
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i).size() > maxValueBytes) {
         return true;
       }
     }

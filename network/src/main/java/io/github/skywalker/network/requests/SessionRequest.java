@@ -66,7 +66,7 @@ public record SessionRequest(
 
   /**
    * Returns the request that ends a session. It cancels the first proposal, which has its result,
-   * and confirms a result that cannot exist. Nodes of all versions end the session then. Rule E11.
+   * and confirms a result that cannot exist. A node ends the session then. Rule E11.
    */
   static SessionRequest end(GroupKey group, long session) {
     return new SessionRequest(
@@ -108,16 +108,6 @@ public record SessionRequest(
                     how,
                     List.of(values.get(i))))
         .toList();
-  }
-
-  /** Returns whether a value has more bytes than a limit. */
-  public boolean hasLargerValue(int maxBytes) {
-    for (int i = 0; i < values.size(); i++) {
-      if (values.get(i).size() > maxBytes) {
-        return true;
-      }
-    }
-    return false;
   }
 
   public GroupRequest message() {

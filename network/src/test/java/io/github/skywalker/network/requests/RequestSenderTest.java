@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Rule E16, with one group, a catalog that the test plays, and room for four requests. */
@@ -36,6 +39,7 @@ final class RequestSenderTest {
   private boolean isOld;
   private boolean isSilent;
   private int proposed;
+  private int lookups;
 
   private final class Copy implements KnownGroups {
     @Override
@@ -92,6 +96,12 @@ final class RequestSenderTest {
       if (isSilent) {
         return;
       }
+      if (whole.getKind() == GroupRequest.Kind.FEED_CALL) { // Each lookup finds one more shard.
+        ByteString count = FeedAnswer.newBuilder().setShards(++lookups).build().toByteString();
+        GroupReply reply = Replies.to(whole, GroupReply.Kind.DONE).addOutput(count).build();
+        loop.execute(() -> router.received(node, List.of(Reply.of(reply))));
+        return;
+      }
       for (GroupRequest request : Runs.divide(whole)) {
         boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
         if (!opens) {
@@ -120,6 +130,16 @@ final class RequestSenderTest {
           result -> results.add(number + " " + result.status()));
     }
     loop.run();
+  }
+
+  @Test
+  void callsForTheNumberOfShardsShareTheFirstLookupThatBeginsAfterThem() {
+    List<CompletableFuture<Integer>> counts =
+        Stream.generate(() -> sender.countShards("s", new byte[0], ofSeconds(1))).limit(4).toList();
+
+    loop.run();
+
+    assertEquals(List.of(1, 2, 2, 2), counts.stream().map(count -> count.getNow(0)).toList());
   }
 
   @Test

@@ -209,8 +209,7 @@ public final class ClusterBackup {
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
-      GroupCopier copier =
-          new GroupCopier(GuardedSource.of(source), clock, target, base, bytesPerSecond, progress);
+      GroupCopier copier = new GroupCopier(source, clock, target, base, bytesPerSecond, progress);
       IntPredicate isStatic = group -> true;
       if (isManaged) {
         ManagedCopy managed = new ManagedCopy(copier, clock, groups, omitted);

@@ -53,11 +53,15 @@ final class GroupCopier {
   }
 
   private final BackupSource source;
-  private final CallClock clock;
+  private final Waits waits;
   private final TargetDirectory target;
   private final @Nullable Path base;
   private final long bytesPerSecond;
   private final Consumer<BackupProgress> progress;
+
+  /** The {@link BackupSource#stamp} before the first checkpoint; empty if the service has none. */
+  private final String stamp;
+
   private int groups;
   private int doneGroups;
 
@@ -67,9 +71,11 @@ final class GroupCopier {
       TargetDirectory target,
       @Nullable Path base,
       long bytesPerSecond,
-      Consumer<BackupProgress> progress) {
+      Consumer<BackupProgress> progress)
+      throws IOException {
     this.source = source;
-    this.clock = clock;
+    this.stamp = source.stamp();
+    this.waits = new Waits(clock, "backup");
     this.target = target;
     this.base = base;
     this.bytesPerSecond = bytesPerSecond;
@@ -93,12 +99,7 @@ final class GroupCopier {
   }
 
   void pause(long millis) throws InterruptedIOException {
-    try {
-      clock.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The backup was interrupted");
-    }
+    waits.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   static Instant now() {
@@ -127,7 +128,16 @@ final class GroupCopier {
   Taken take(int group) throws IOException {
     Instant time = now();
     try {
-      return new Taken(group, source.checkpoint(group), time);
+      long instance = source.checkpoint(group);
+      String present = stamp.isEmpty() ? stamp : source.stamp();
+      if (!present.equals(stamp)) {
+        throw new IOException(
+            String.format(
+                "the service has moved data between its groups during the backup (first \"%s\", now"
+                    + " \"%s\"). Repeat the backup.",
+                stamp, present));
+      }
+      return new Taken(group, instance, time);
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (IOException failed) {
@@ -176,7 +186,7 @@ final class GroupCopier {
   private void copyFiles(
       int group, long instance, StagedCheckpoint into, long totalBytes, Upkeep afterPiece)
       throws IOException {
-    Pace pace = new Pace(clock, bytesPerSecond);
+    Pace pace = new Pace();
     while (!into.isComplete()) {
       int bytes = copyPiece(group, instance, into);
       progress.accept(new BackupProgress(groups, doneGroups, totalBytes, into.doneBytes()));
@@ -221,7 +231,7 @@ final class GroupCopier {
     byte[] piece = read(taken.group(), taken.instance(), ClusterControl.LOG_FILE, after, length);
     target.requireSpace(piece.length);
     progress.accept(new BackupProgress(groups, doneGroups, 0, 0));
-    new Pace(clock, bytesPerSecond).await(piece.length);
+    new Pace().await(piece.length);
     return parse(piece);
   }
 
@@ -287,28 +297,14 @@ final class GroupCopier {
   }
 
   /** Limits the average rate of a copy by pausing after each piece. Not thread-safe. */
-  private static final class Pace {
-
-    private final long bytesPerSecond;
-    private final CallClock clock;
-    private long freeAt;
-
-    Pace(CallClock clock, long bytesPerSecond) {
-      this.clock = clock;
-      this.freeAt = clock.nanos();
-      this.bytesPerSecond = bytesPerSecond;
-    }
+  private final class Pace {
+    private long freeAt = waits.clock().nanos();
 
     /** Waits until the rate allows the next piece, after a piece of this size was copied. */
     void await(int bytes) throws InterruptedIOException {
-      long now = clock.nanos();
+      long now = waits.clock().nanos();
       freeAt = (freeAt - now > 0 ? freeAt : now) + (long) (bytes * 1e9 / bytesPerSecond);
-      try {
-        clock.sleep(freeAt - now);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("The copy was interrupted");
-      }
+      waits.sleep(freeAt - now);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Node;
-import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.ImportResult;
 import io.github.skywalker.proto.ImportStep;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Sends the steps of an import to a node, and waits in the time of that node.
@@ -39,23 +37,12 @@ record ImportChannel(Sender sender, CallClock clock, int pieceBytes, int window)
         1);
   }
 
-  ImportResult await(CompletableFuture<byte[]> result) throws IOException {
-    try {
-      if (!clock.await(result, STEP_TIME.toNanos())) {
-        throw new IOException("The node has not answered within an hour");
-      }
-      return ImportResult.parseFrom(result.get());
-    } catch (ExecutionException failed) {
-      Throwable why = failed.getCause() == null ? failed : failed.getCause();
-      throw new IOException(Request.reason(why), why);
-    } catch (InterruptedException interrupted) {
-      throw interruption();
-    }
+  private Waits waits() {
+    return new Waits(clock, "import");
   }
 
-  private static InterruptedIOException interruption() {
-    Thread.currentThread().interrupt();
-    return new InterruptedIOException("The import was interrupted");
+  ImportResult await(CompletableFuture<byte[]> result) throws IOException {
+    return ImportResult.parseFrom(waits().await(result, STEP_TIME));
   }
 
   ImportResult run(ImportStep.Builder step) throws IOException {
@@ -72,11 +59,7 @@ record ImportChannel(Sender sender, CallClock clock, int pieceBytes, int window)
 
   /** Waits for a moment. Returns false if the deadline has passed. */
   boolean pauseBefore(long deadline) throws InterruptedIOException {
-    try {
-      clock.sleep(PAUSE.toNanos());
-      return clock.nanos() - deadline < 0;
-    } catch (InterruptedException interrupted) {
-      throw interruption();
-    }
+    waits().sleep(PAUSE.toNanos());
+    return clock.nanos() - deadline < 0;
   }
 }

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.managed.catalog.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.GroupCreation;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
@@ -119,10 +120,7 @@ public final class ManagedRestore {
      */
     public Adoption {
       Catalog.checkName("the type", type);
-      if (replicas < 1 || replicas > Catalog.MAX_REPLICAS) {
-        throw new IllegalArgumentException(
-            "A group has 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
-      }
+      GroupCreation.checkReplicas(replicas);
     }
 
     private CatalogImage catalogOf(BackupManifest manifest, int nodes) {

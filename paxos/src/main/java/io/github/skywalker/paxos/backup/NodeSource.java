@@ -3,38 +3,36 @@ package io.github.skywalker.paxos.backup;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.runtime.CallClock;
-import io.github.skywalker.util.ExceptionText;
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /** A node in this process, as the source of a backup. */
 final class NodeSource implements BackupSource, CallClock.Owner {
 
   /** The longest time for one checkpoint. Machines with much state take long. */
-  private static final long CHECKPOINT_SECONDS = 3600;
+  private static final Duration CHECKPOINT_TIME = Duration.ofHours(1);
 
-  private static final long READ_SECONDS = 60;
+  private static final Duration READ_TIME = Duration.ofMinutes(1);
 
   private final Node node;
+  private final Waits waits;
 
   /** The node that has taken the last checkpoint of each group. */
   private final Map<Integer, Integer> holders = new HashMap<>();
 
   NodeSource(Node node) {
     this.node = node;
+    this.waits = new Waits(CallClock.of(node.control()), "backup");
   }
 
   @Override
   public CallClock callClock() {
-    return CallClock.of(node.control());
+    return waits.clock();
   }
 
   @Override
@@ -66,15 +64,15 @@ final class NodeSource implements BackupSource, CallClock.Owner {
     // A witness of static groups is refused with a better reason.
     return ClusterBackup.whyNoSource(node).isPresent()
         ? ""
-        : await(node.control().backupStamp(), READ_SECONDS);
+        : waits.await(node.control().backupStamp(), READ_TIME);
   }
 
   @Override
   public long checkpoint(int group) throws IOException {
     if (!isManaged()) {
-      return await(ClusterBackup.checkpoint(node, group), CHECKPOINT_SECONDS);
+      return waits.await(ClusterBackup.checkpoint(node, group), CHECKPOINT_TIME);
     }
-    Catalog.Taken taken = await(node.control().catalog().checkpoint(group), CHECKPOINT_SECONDS);
+    Catalog.Taken taken = waits.await(node.control().catalog().checkpoint(group), CHECKPOINT_TIME);
     holders.put(group, taken.nodeId());
     return taken.instance();
   }
@@ -82,7 +80,7 @@ final class NodeSource implements BackupSource, CallClock.Owner {
   @Override
   public byte[] read(int group, long instance, int file, long offset, int length)
       throws IOException {
-    return await(
+    return waits.await(
         isManaged()
             ? node.control()
                 .catalog()
@@ -93,21 +91,6 @@ final class NodeSource implements BackupSource, CallClock.Owner {
                     offset,
                     length)
             : node.control().readCheckpoint(group, instance, file, offset, length),
-        READ_SECONDS);
-  }
-
-  private <T> T await(CompletableFuture<T> future, long seconds) throws IOException {
-    try {
-      if (!callClock().await(future, TimeUnit.SECONDS.toNanos(seconds))) {
-        throw new IOException("The node has not answered within " + seconds + " seconds");
-      }
-      return future.get();
-    } catch (ExecutionException failed) {
-      Throwable why = failed.getCause() == null ? failed : failed.getCause();
-      throw new IOException(ExceptionText.rawMessage(why), why);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The backup was interrupted");
-    }
+        READ_TIME);
   }
 }

@@ -17,7 +17,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Captures;
 import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.MachineFailure;
-import io.github.skywalker.network.requests.CallerRefusals;
+import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.paxos.protocol.core.Event;
 import io.github.skywalker.paxos.protocol.heartbeats.Shortages;
 import io.github.skywalker.paxos.protocol.life.LifeEvent;
@@ -175,7 +175,7 @@ final class MachineResults implements ApplyListener {
               Status.CANCELLED,
               "the time of the request id lies in the future: set the clock of the client. If it is"
                   + " right, the time of the group is behind: check the clocks of the nodes");
-      case TOO_MANY_CALLERS -> CallerRefusals.TOO_MANY;
+      case TOO_MANY_CALLERS -> Replies.TOO_MANY_CALLERS;
       case TOO_OLD ->
           ProposeResult.of(
               Status.TIMEOUT,

@@ -421,6 +421,6 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<byte[]> readCheckpoint(
       int group, Taken checkpoint, int file, long offset, int length) {
-    return sources.read(group, checkpoint, file, offset, length);
+    return sources.checkpoints.read(group, checkpoint, file, offset, length);
   }
 }

@@ -20,19 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the catalog in the creation of groups from a state. Rule G31. Thread: any. */
-public final class CatalogImports {
-  public static final String NEEDS_FORMAT =
-      "A group from a state needs format 8. Upgrade all nodes, and finalize the upgrade";
-
-  private final Set<String> types;
-  private final ClusterView view;
-  private final CatalogAccess access;
-
-  CatalogImports(Set<String> types, ClusterView view, CatalogAccess access) {
-    this.types = types;
-    this.view = view;
-    this.access = access;
-  }
+public record CatalogImports(Set<String> types, ClusterView view, CatalogAccess access) {
 
   /** Returns the members that the groups have, or would get now. */
   public CompletableFuture<List<ImportedGroup>> plan(ImportStep step) {

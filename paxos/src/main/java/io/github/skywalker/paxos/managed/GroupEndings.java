@@ -403,10 +403,6 @@ final class GroupEndings {
     return ending.done;
   }
 
-  private List<Integer> running() {
-    return view.runningNodes().map(node -> node.getMember().getNode()).toList();
-  }
-
   /** The wait for the end of a group that this node's copy of the catalog has removed. */
   private final class Ending {
     private final EndedGroup group;
@@ -430,7 +426,7 @@ final class GroupEndings {
     void look() {
       var unused =
           surveys
-              .of(List.of(group.surveyed(running())))
+              .of(List.of(group.surveyed(view.runningIds())))
               .whenComplete(
                   (seen, failure) -> {
                     String obstacle =
@@ -460,7 +456,7 @@ final class GroupEndings {
                   : hasStopped.test(node));
       boolean isPatient =
           clock.nanos() - began < leaseNanos
-              && Stream.concat(open.stream(), running().stream())
+              && Stream.concat(open.stream(), view.runningIds().stream())
                   .anyMatch(
                       node -> seen.runs(node) && !seen.hasEnded(node, group.id(), catalogInstance));
       return isPatient || open.size() >= group.majority()

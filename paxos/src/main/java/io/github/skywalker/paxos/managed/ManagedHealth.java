@@ -28,7 +28,7 @@ final class ManagedHealth implements HealthCheck.Managed {
   private final ManagementLoop management;
   private final NearestReplicas nearest;
   private final ClusterView view;
-  private final ManagedParts parts;
+  private final ManagedNode parts;
 
   /**
    * Whether the node has started with static groups and without a cluster. It serves them at once.
@@ -36,13 +36,13 @@ final class ManagedHealth implements HealthCheck.Managed {
   private final boolean isConverting;
 
   ManagedHealth(
-      Clock clock, ManagedParts parts, ManagementLoop management, NearestReplicas nearest) {
+      Clock clock, ManagedNode parts, ManagementLoop management, NearestReplicas nearest) {
     this.clock = clock;
     this.management = management;
     this.nearest = nearest;
     this.parts = parts;
-    this.view = parts.view();
-    this.isConverting = parts.cluster().card() == null && !parts.groups().present().isEmpty();
+    this.view = parts.view;
+    this.isConverting = parts.cluster.card() == null && !parts.groups.present().isEmpty();
   }
 
   @Override
@@ -50,10 +50,10 @@ final class ManagedHealth implements HealthCheck.Managed {
     return isConverting
         ? null
         : Stream.of(
-                parts.drain().obstacle(),
+                parts.drain.obstacle(),
                 management.whyNotStarted(),
-                parts.arrival().obstacle(),
-                parts.required().obstacle())
+                parts.arrival.obstacle(),
+                parts.required.obstacle())
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
@@ -83,7 +83,7 @@ final class ManagedHealth implements HealthCheck.Managed {
   @Override
   public Tenure tenure(int node) {
     boolean isKnown =
-        view.catalog().node(node) != null && parts.outages().mayAdviseRecovery(List.of(node));
+        view.catalog().node(node) != null && parts.outages.mayAdviseRecovery(List.of(node));
     return isKnown ? view.tenure(node, false) : Tenure.LASTING;
   }
 
@@ -94,28 +94,28 @@ final class ManagedHealth implements HealthCheck.Managed {
 
   @Override
   public Stream<HealthCheck.Unopened> unopened() {
-    return parts.openFailures().problems();
+    return parts.openFailures.problems();
   }
 
   @Override
   public boolean cannotOpen() {
-    return management.hasStarted() && !parts.openFailures().isEmpty();
+    return management.hasStarted() && !parts.openFailures.isEmpty();
   }
 
   @Override
   public List<Health.Problem> warnings() {
     Warnings found = new Warnings();
-    SortedMap<Integer, String> steps = parts.tasks().slow();
-    steps.putAll(parts.planner().warnings());
-    steps.putAll(parts.tasks().failures());
+    SortedMap<Integer, String> steps = parts.tasks.slow();
+    steps.putAll(parts.planner.warnings());
+    steps.putAll(parts.tasks.failures());
     steps.forEach((key, why) -> found.add(why, key < 0 ? Catalog.GROUP : key));
     Stream.of(
             isConverting ? management.whyNotStarted() : null,
-            parts.outages().held(),
-            parts.registration().warning())
+            parts.outages.held(),
+            parts.registration.warning())
         .forEach(why -> found.add(why, Catalog.GROUP));
     FailedReplicas.report(view.catalog()).forEach((group, why) -> found.add(why, group));
-    Stream.concat(parts.typeVersions().warnings().stream(), parts.removal().warning().stream())
+    Stream.concat(parts.typeVersions.warnings().stream(), parts.removal.warning().stream())
         .forEach(each -> each.groups().forEach(group -> found.add(each.reason(), group)));
     return found.list();
   }
@@ -124,17 +124,17 @@ final class ManagedHealth implements HealthCheck.Managed {
   Layout layout(Layouts layouts, Collection<CatalogGroup> shown) {
     List<String> notes =
         Stream.of(
-                Stream.of(management.whyNotStarted(), parts.outages().held()),
+                Stream.of(management.whyNotStarted(), parts.outages.held()),
                 layouts.notesOnSpace(shown),
                 FailedReplicas.report(view.catalog()).values().stream())
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
     return layouts.of(
-        parts.cluster().id(),
+        parts.cluster.id(),
         shown,
         notes,
         nearest.zones().all(),
-        node -> parts.outages().absenceOf(node, clock.nanos()));
+        node -> parts.outages.absenceOf(node, clock.nanos()));
   }
 }

@@ -52,12 +52,38 @@ import java.util.function.Supplier;
  * <p>Thread: any.
  */
 public final class ManagedNode {
+  // The parts that the loop, the health and the messages share.
+  final CatalogMachine machine;
+  final ClusterView view;
+  final FeedRequests feedRequests;
+  final Couriers couriers;
+  final NodeRouters routers;
+  final FormerVotes votes;
+  final GroupEndings endings;
+  final Registration registration;
+  final Arrival arrival;
+  final SelfDrain drain;
+  final RequiredGroups required;
+  final ReplicaRemoval removal;
+  final CatalogLoading loading;
+  final Tasks tasks;
+  final Outages outages;
+  final TypeVersions typeVersions;
+  final Planner planner;
+  final PreferenceWatch preferences;
+  final OpenFailures openFailures;
+  final LocalReplicas replicas;
+  final Joining joining;
+  final HostedGroups groups;
+  final JoinedCluster cluster;
+  final Surveys surveys;
+  final NewGroups newGroups;
+
   private final ManagementLoop management;
   private final ManagedHealth health;
   private final ManagedMessages messages;
   private final RoutedCalls requests;
   private final CatalogCalls calls;
-  private final SelfDrain drain;
   private final CatalogImports imports;
 
   /**
@@ -78,38 +104,39 @@ public final class ManagedNode {
       ResultCounter results,
       Supplier<CompletableFuture<Set<Integer>>> informedPeers,
       Consumer<MasterPreferences> balancer) {
+    this.groups = groups;
+    this.cluster = cluster;
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
     RunLoop loop = resources.loops().ofManagement();
     Clock clock = resources.clock();
-    CatalogMachine machine =
+    this.machine =
         new CatalogMachine(
             resources.nodeId(), resources.world().disk(), this::checkSoon, resources.changes());
-    ClusterView view = new ClusterView(resources, machine::state, groups, facts, attributes);
+    this.view = new ClusterView(resources, machine::state, groups, facts, attributes);
     resources.labels().use(new CatalogLabels(machine::state));
     groups.use(new FactsInCatalog(view));
 
     NearestReplicas nearest = new NearestReplicas(view, links);
-    FeedRequests feedRequests = new FeedRequests(resources, view, nearest);
-    NewGroups newGroups = new NewGroups(view, clock);
+    this.feedRequests = new FeedRequests(resources, view, nearest);
+    this.newGroups = new NewGroups(view, clock);
     RequestServer server = new RequestServer(resources, view, nearest, feedRequests, newGroups);
-    NodeRouters routers = new NodeRouters(resources, network, view, server, results);
-    CatalogLoading loading = new CatalogLoading(resources);
+    this.routers = new NodeRouters(resources, network, view, server, results);
+    this.loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
 
-    Tasks tasks =
+    this.tasks =
         new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon, resources.labels());
     MessageCalls betweenGroups = routers.messageCalls(RoutedCalls.DEFAULT_TIMEOUT);
-    Couriers couriers = new Couriers(resources, view, access, betweenGroups);
-    Outages outages = new Outages(view, options);
-    TypeVersions typeVersions = new TypeVersions(view, facts.peers());
-    Planner planner =
-        new Planner(options, clock, view, machine, outages, typeVersions, tasks, access);
-    PreferenceWatch preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
-    ReplicaRemoval removal = new ReplicaRemoval(resources, groups);
-    OpenFailures openFailures = new OpenFailures(view);
-    FormerVotes votes = new FormerVotes(resources, network, view, groups);
-    LocalReplicas replicas =
+    this.couriers = new Couriers(resources, view, access, betweenGroups);
+    this.outages = new Outages(view, options);
+    this.typeVersions = new TypeVersions(view, facts.peers());
+    this.planner = new Planner(options, clock, view, machine, outages, typeVersions, tasks, access);
+    this.preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
+    this.removal = new ReplicaRemoval(resources, groups);
+    this.openFailures = new OpenFailures(view);
+    this.votes = new FormerVotes(resources, network, view, groups);
+    this.replicas =
         new LocalReplicas(
             resources,
             view,
@@ -121,12 +148,12 @@ public final class ManagedNode {
             openFailures,
             votes,
             this::listen);
-    Surveys surveys = new Surveys(resources, network, view, access, replicas::isOpening);
-    GroupEndings endings = new GroupEndings(resources, view, access, surveys);
+    this.surveys = new Surveys(resources, network, view, access, replicas::isOpening);
+    this.endings = new GroupEndings(resources, view, access, surveys);
     Newcomers newcomers = new Newcomers(resources, view);
-    Joining joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
+    this.joining = new Joining(resources, cluster, network, view, newcomers, this::joined);
 
-    Registration registration =
+    this.registration =
         new Registration(
             resources,
             joining.self(),
@@ -135,39 +162,12 @@ public final class ManagedNode {
             access,
             new SizeReports(options, view, groups, tasks, access),
             typeVersions);
-    Arrival arrival = new Arrival(resources, cluster, view, tasks, access, replicas, informedPeers);
+    this.arrival = new Arrival(resources, cluster, view, tasks, access, replicas, informedPeers);
     this.drain = new SelfDrain(resources, view, newcomers);
-    RequiredGroups required = new RequiredGroups(managed.requiredGroups(), view, outages);
-    ManagedParts parts =
-        new ManagedParts(
-            machine,
-            view,
-            feedRequests,
-            couriers,
-            routers,
-            votes,
-            endings,
-            registration,
-            arrival,
-            drain,
-            required,
-            removal,
-            loading,
-            tasks,
-            outages,
-            typeVersions,
-            planner,
-            preferences,
-            openFailures,
-            replicas,
-            joining,
-            groups,
-            cluster,
-            surveys,
-            newGroups);
-    this.management = new ManagementLoop(resources, network, parts);
-    this.health = new ManagedHealth(clock, parts, management, nearest);
-    this.messages = new ManagedMessages(loop, parts);
+    this.required = new RequiredGroups(managed.requiredGroups(), view, outages);
+    this.management = new ManagementLoop(resources, network, this);
+    this.health = new ManagedHealth(clock, this, management, nearest);
+    this.messages = new ManagedMessages(loop, this);
     this.calls =
         new CatalogCalls(
             resources,

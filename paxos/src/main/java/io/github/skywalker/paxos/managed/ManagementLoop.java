@@ -11,21 +11,9 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.controllers.health.SizeCheck;
 import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.managed.catalog.CatalogLoading;
 import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
-import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.managed.catalog.Members;
-import io.github.skywalker.paxos.managed.catalog.NewGroups;
-import io.github.skywalker.paxos.managed.catalog.Tasks;
-import io.github.skywalker.paxos.managed.couriers.Couriers;
-import io.github.skywalker.paxos.managed.moves.Outages;
-import io.github.skywalker.paxos.managed.moves.Planner;
-import io.github.skywalker.paxos.managed.moves.PreferenceWatch;
-import io.github.skywalker.paxos.managed.replicas.FormerVotes;
-import io.github.skywalker.paxos.managed.replicas.LocalReplicas;
-import io.github.skywalker.paxos.managed.requests.FeedRequests;
-import io.github.skywalker.paxos.managed.requests.NodeRouters;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -75,27 +63,9 @@ final class ManagementLoop {
   private final Duration catchUpTime;
   private final Network network;
   private final SizeCheck size = new SizeCheck();
-  private final CatalogMachine machine;
+  private final ManagedNode parts;
   private final ClusterView view;
   private final Executor heartbeatLoop;
-  private final FeedRequests feedRequests;
-  private final Couriers couriers;
-  private final NodeRouters routers;
-  private final FormerVotes votes;
-  private final GroupEndings endings;
-  private final Registration registration;
-  private final Arrival arrival;
-  private final SelfDrain drain;
-  private final CatalogLoading loading;
-  private final Tasks tasks;
-  private final Outages outages;
-  private final Planner planner;
-  private final PreferenceWatch preferences;
-  private final LocalReplicas replicas;
-  private final NewGroups newGroups;
-  private final Joining joining;
-  private final HostedGroups groups;
-  private final JoinedCluster cluster;
   private final MasterListener masterListener =
       (MasterListener & LibraryCallback) (id, master) -> checkSoon();
   private final MembershipListener membershipListener =
@@ -116,7 +86,7 @@ final class ManagementLoop {
 
   private volatile Phase phase = Phase.REPLAYING;
 
-  ManagementLoop(NodeResources resources, Network network, ManagedParts parts) {
+  ManagementLoop(NodeResources resources, Network network, ManagedNode parts) {
     this.loop = resources.loops().ofManagement();
     this.background = resources.loops().background();
     this.clock = resources.clock();
@@ -124,27 +94,9 @@ final class ManagementLoop {
     this.pauseNanos = periodNanos / 10;
     this.catchUpTime = resources.options().lease().multipliedBy(2);
     this.network = network;
-    this.machine = parts.machine();
     this.heartbeatLoop = resources.loops().ofHeartbeats();
-    this.view = parts.view();
-    this.feedRequests = parts.feedRequests();
-    this.couriers = parts.couriers();
-    this.routers = parts.routers();
-    this.votes = parts.votes();
-    this.endings = parts.endings();
-    this.registration = parts.registration();
-    this.arrival = parts.arrival();
-    this.drain = parts.drain();
-    this.loading = parts.loading();
-    this.tasks = parts.tasks();
-    this.outages = parts.outages();
-    this.planner = parts.planner();
-    this.preferences = parts.preferences();
-    this.replicas = parts.replicas();
-    this.newGroups = parts.newGroups();
-    this.joining = parts.joining();
-    this.groups = parts.groups();
-    this.cluster = parts.cluster();
+    this.parts = parts;
+    this.view = parts.view;
   }
 
   /**
@@ -154,7 +106,7 @@ final class ManagementLoop {
   void start() {
     loop.execute(
         () -> {
-          joining.start();
+          parts.joining.start();
           checkPeriodically();
         });
   }
@@ -164,18 +116,18 @@ final class ManagementLoop {
     return CompletableFuture.runAsync(
         () -> {
           isStopped = true;
-          joining.stop();
-          tasks.stop();
-          loading.stop();
-          endings.stop();
-          votes.stop();
-          newGroups.stop();
+          parts.joining.stop();
+          parts.tasks.stop();
+          parts.loading.stop();
+          parts.endings.stop();
+          parts.votes.stop();
+          parts.newGroups.stop();
         },
         loop);
   }
 
   void joined(NodeCard card) {
-    machine.found(card.getFoundersList());
+    parts.machine.found(card.getFoundersList());
     Stream.concat(Stream.of(card.getNode().getMember()), card.getNodesList().stream())
         .forEach(node -> network.know(Members.read(node), AddressSource.PEERS));
     check();
@@ -188,7 +140,7 @@ final class ManagementLoop {
 
   private void membershipChanged(int group, Membership membership) {
     if (!membership.contains(view.self())) {
-      routers.left(group);
+      parts.routers.left(group);
     }
     checkSoon();
   }
@@ -212,33 +164,33 @@ final class ManagementLoop {
   private void checkPeriodically() {
     if (!isStopped) {
       loop.at(clock.nanos() + periodNanos, this::checkPeriodically);
-      loading.expire(() -> String.valueOf(whyNotStarted()));
+      parts.loading.expire(() -> String.valueOf(whyNotStarted()));
       check();
     }
   }
 
   private void check() {
-    newGroups.check(clock.nanos());
+    parts.newGroups.check(clock.nanos());
     CatalogGroup row = view.catalog().group(Catalog.GROUP);
     Group catalog = view.local(Catalog.GROUP);
     if (isStopped || row == null) {
       return;
     }
-    ByteString replacement = cluster.replacement();
+    ByteString replacement = parts.cluster.replacement();
     if (replacement != null) {
-      tasks.run(Catalog.GROUP, "Replacing the catalog", () -> replaceCatalog(replacement));
+      parts.tasks.run(Catalog.GROUP, "Replacing the catalog", () -> replaceCatalog(replacement));
       return;
     }
     if (catalog == null) {
-      tasks.run(
+      parts.tasks.run(
           Catalog.GROUP,
           "Opening the catalog",
           () ->
-              replicas.open(
+              parts.replicas.open(
                   row,
                   group ->
                       group
-                          .machine(machine)
+                          .machine(parts.machine)
                           .maxProposalBytes(CATALOG_COMMAND_BYTES)
                           .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
                           .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
@@ -248,35 +200,36 @@ final class ManagementLoop {
     replayUpTo = replayUpTo < 0 ? catalog.view().chosenUpTo() : replayUpTo;
     if (catalog.applier().appliedUpTo() >= replayUpTo) {
       long now = clock.nanos();
-      loading.loaded();
-      routers.checkCopy(row);
+      parts.loading.loaded();
+      parts.routers.checkCopy(row);
       connect();
-      preferences.check(machine.changes(), catalog.view().newestKnown(), now);
-      boolean isRegistered = registration.check(drain.departure(), now);
+      parts.preferences.check(parts.machine.changes(), catalog.view().newestKnown(), now);
+      boolean isRegistered = parts.registration.check(parts.drain.departure(), now);
       if (phase == Phase.REPLAYING) {
         catchUp(catalog);
       }
-      if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
+      if (phase != Phase.CATCHING_UP && parts.replicas.check(now) && isRegistered) {
         phase = Phase.STARTED;
         size.check(() -> view.catalog().nodes().count());
       }
-      if (registration.isSettled()) {
-        arrival.check(now);
+      if (parts.registration.isSettled()) {
+        parts.arrival.check(now);
       }
-      couriers.check();
-      feedRequests.watches.checkAdditions();
-      planner.check(outages.check(now), now);
+      parts.couriers.check();
+      parts.feedRequests.watches.checkAdditions();
+      parts.planner.check(parts.outages.check(now), now);
     }
   }
 
   private CompletableFuture<Void> replaceCatalog(ByteString image) {
     List<Member> founders =
-        Objects.requireNonNull(cluster.card()).getFoundersList().stream()
+        Objects.requireNonNull(parts.cluster.card()).getFoundersList().stream()
             .map(node -> Members.read(node.getMember()))
             .toList();
-    return groups
+    return parts
+        .groups
         .replaceCatalog(Membership.founding(founders), CatalogMachine.FILE, image.toByteArray())
-        .thenRunAsync(cluster::replaced, background);
+        .thenRunAsync(parts.cluster::replaced, background);
   }
 
   /** Connects to all nodes of the catalog. */
@@ -302,7 +255,7 @@ final class ManagementLoop {
    * for a limited time, since groups must serve without the catalog. Rule G10.
    */
   private void catchUp(Group catalog) {
-    if (groups.present().stream()
+    if (parts.groups.present().stream()
         .noneMatch(id -> id != Catalog.GROUP && view.catalog().isManaged(id))) {
       phase = Phase.OPENING;
       return;
@@ -322,7 +275,7 @@ final class ManagementLoop {
 
   /** Returns why the node has not started; null if it has. Thread: any. */
   @Nullable String whyNotStarted() {
-    String unjoined = joining.obstacle();
+    String unjoined = parts.joining.obstacle();
     return unjoined != null || phase == Phase.STARTED
         ? unjoined
         : "this node has not registered in the catalog and opened its groups yet";

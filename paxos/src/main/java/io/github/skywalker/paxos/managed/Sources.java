@@ -26,7 +26,7 @@ final class Sources {
   private final Clock clock;
   private final long leaseNanos;
   private final ClusterView view;
-  private final NodeCheckpoints checkpoints;
+  final NodeCheckpoints checkpoints;
 
   Sources(NodeResources resources, ClusterView view, NodeCheckpoints checkpoints) {
     this.loop = resources.loops().ofManagement();
@@ -95,11 +95,6 @@ final class Sources {
     return nodes.size() == 1
         ? taken
         : taken.exceptionallyCompose(failure -> checkpoint(group, nodes.subList(1, nodes.size())));
-  }
-
-  CompletableFuture<byte[]> read(
-      int group, Catalog.Taken checkpoint, int file, long offset, int length) {
-    return checkpoints.read(group, checkpoint, file, offset, length);
   }
 
   /**

@@ -20,19 +20,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread: any.
  */
-public final class CatalogAccess {
+public record CatalogAccess(
+    ClusterView view, RequestRouter<Integer> router, CatalogLoading loading) {
 
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final ClusterView view;
-  private final RequestRouter<Integer> router;
-  private final CatalogLoading loading;
-
-  public CatalogAccess(ClusterView view, RequestRouter<Integer> router, CatalogLoading loading) {
-    this.view = view;
-    this.router = router;
-    this.loading = loading;
-  }
 
   /** See {@link CatalogLoading#await}. */
   public CompletableFuture<Void> loaded() {

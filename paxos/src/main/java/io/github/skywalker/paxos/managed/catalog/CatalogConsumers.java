@@ -125,13 +125,9 @@ public final class CatalogConsumers {
                 + ". Remove unused ones from their groups");
       }
       put(TypeConsumer.newBuilder().setType(type).setName(name).build());
-      groupsOf(type).toList().forEach(group -> list(group, name));
+      state.groupsOf(type).toList().forEach(group -> list(group, name));
     }
     return CatalogResult.getDefaultInstance();
-  }
-
-  private Stream<CatalogGroup> groupsOf(String type) {
-    return state.groups().stream().filter(group -> group.getType().equals(type));
   }
 
   /** The consumer follows this group, so it has no data of an earlier one with its name. */
@@ -165,7 +161,7 @@ public final class CatalogConsumers {
             .build());
     forget(name, earlier -> earlier.getName().equals(group.getName()));
     if (find(type, name) != null
-        && groupsOf(type).noneMatch(other -> other.getConsumersList().contains(name))) {
+        && state.groupsOf(type).noneMatch(other -> other.getConsumersList().contains(name))) {
       ofTypes.remove(new Key(type, name));
       forget(name, earlier -> earlier.getType().equals(type));
     }

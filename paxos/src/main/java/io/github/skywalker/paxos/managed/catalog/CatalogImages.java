@@ -173,7 +173,16 @@ public final class CatalogImages {
 
   private static Placement.Site siteAt(int position, PlacedNode node) {
     return new Placement.Site(
-        position, node.getZone(), true, false, 0, true, true, null, node.getWitness());
+        position,
+        node.getZone(),
+        true,
+        false,
+        0,
+        true,
+        true,
+        null,
+        node.getWitness(),
+        CatalogNode.Departure.STAYS);
   }
 
   private static CatalogGroup newCatalog(List<Placement.Site> sites) {

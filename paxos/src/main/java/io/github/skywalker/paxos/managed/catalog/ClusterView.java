@@ -167,6 +167,10 @@ public final class ClusterView {
     return catalog().nodes().filter(node -> isUp(node.getMember().getNode()));
   }
 
+  public List<Integer> runningIds() {
+    return runningNodes().map(node -> node.getMember().getNode()).toList();
+  }
+
   /** Returns the replica of a group on a node, which need not be a member. */
   public ReplicaFacts replica(int node, int group) {
     return facts.find(node, group);

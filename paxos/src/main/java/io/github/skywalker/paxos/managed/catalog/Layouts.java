@@ -101,7 +101,7 @@ public final class Layouts {
   private Tally<Integer> tallyLeaders() {
     return view.subscribe("leaders")
         .withProgress()
-        .dependingOn(() -> view.runningNodes().map(node -> node.getMember().getNode()).toList())
+        .dependingOn(view::runningIds)
         .tally(
             this::leaderOf,
             (group, leader, sign) ->

@@ -49,9 +49,7 @@ public final class FailedReplicas {
     this.replaceNanos = options.managed().orElseThrow().replaceAfter().toNanos();
     this.periodNanos = options.lease().toNanos() / 2;
     this.lackingVotes =
-        view.subscribe("failed replicas")
-            .dependingOn(() -> view.runningNodes().map(node -> node.getMember().getNode()).toList())
-            .list(this::lacksVote);
+        view.subscribe("failed replicas").dependingOn(view::runningIds).list(this::lacksVote);
   }
 
   void clear() {

@@ -51,35 +51,6 @@ public final class Placement implements Balance.Moves {
       boolean isWitness,
       CatalogNode.Departure departure) {
 
-    /** Creates a node that has announced no departure. */
-    public Site(
-        int id,
-        String zone,
-        boolean isUp,
-        boolean isLeaving,
-        int successor,
-        boolean isActive,
-        boolean hasSpace,
-        @Nullable DiskUse disk,
-        boolean isWitness) {
-      this(
-          id,
-          zone,
-          isUp,
-          isLeaving,
-          successor,
-          isActive,
-          hasSpace,
-          disk,
-          isWitness,
-          CatalogNode.Departure.STAYS);
-    }
-
-    /** Creates a full node with a working disk, which leaves only if it is drained or lost. */
-    Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
-      this(id, zone, isUp, isLeaving, successor, !isLeaving, true, null, false);
-    }
-
     public static Site of(CatalogNode node, boolean isUp, boolean isLeaving) {
       return new Site(
           node.getMember().getNode(),
@@ -271,7 +242,21 @@ public final class Placement implements Balance.Moves {
 
   private Spot spot(int node) {
     // An operator may have added a node to a group that has not joined the cluster.
-    return spots.computeIfAbsent(node, id -> new Spot(new Site(id, "", false, true, 0)));
+    return spots.computeIfAbsent(
+        node,
+        id ->
+            new Spot(
+                new Site(
+                    id,
+                    "",
+                    false,
+                    true,
+                    0,
+                    false,
+                    true,
+                    null,
+                    false,
+                    CatalogNode.Departure.STAYS)));
   }
 
   private Spread add(CatalogGroup group, Votes votes) {

@@ -52,23 +52,15 @@ public final class FormerVotes {
 
   /** Returns the pieces of each other node, with its votes after an instance. Thread: any. */
   CompletableFuture<List<List<LoggedVotes>>> fetch(int group, long after) {
-    List<CompletableFuture<List<LoggedVotes>>> all =
-        view.runningNodes()
-            .map(node -> node.getMember().getNode())
-            .filter(node -> node != view.self())
-            .map(
-                node -> {
-                  CompletableFuture<List<LoggedVotes>> done = new CompletableFuture<>();
-                  loop.execute(
-                      () ->
-                          ask(
-                              node,
-                              VotesWanted.newBuilder().setGroup(group).setAfter(after),
-                              new ArrayList<>(),
-                              done));
-                  return done;
-                })
-            .toList();
+    List<CompletableFuture<List<LoggedVotes>>> all = new ArrayList<>();
+    for (int node : view.runningIds()) {
+      if (node != view.self()) {
+        VotesWanted.Builder wanted = VotesWanted.newBuilder().setGroup(group).setAfter(after);
+        CompletableFuture<List<LoggedVotes>> done = new CompletableFuture<>();
+        loop.execute(() -> ask(node, wanted, new ArrayList<>(), done));
+        all.add(done);
+      }
+    }
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
         .thenApply(nothing -> all.stream().map(CompletableFuture::join).toList());
   }

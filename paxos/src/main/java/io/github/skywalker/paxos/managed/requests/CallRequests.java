@@ -3,6 +3,8 @@ package io.github.skywalker.paxos.managed.requests;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
@@ -15,12 +17,15 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Reading;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.catalog.NewGroups;
+import io.github.skywalker.paxos.managed.messages.MessageReceiver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.codec.MessageCodec;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
+import io.github.skywalker.proto.MessageAnswer;
+import io.github.skywalker.proto.MessageCall;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.ExceptionText;
 import io.github.skywalker.util.HeldBytes;
@@ -65,6 +70,10 @@ final class CallRequests {
         new ClientCreations(resources.options().managed().orElseThrow(), view, newGroups);
     this.results = resources.storage().results();
     this.turns = new QueryTurns(results, resources.options().maxResultBytes(), attempts);
+  }
+
+  void query(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    query(from, CallRequest.of(request), row, group);
   }
 
   void query(Requester from, CallRequest request, CatalogGroup row, Group group) {
@@ -121,17 +130,37 @@ final class CallRequests {
     answerQuery(from, CallRequest.of(request), row, group, answer);
   }
 
-  void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group) {
-    answerLater(
-        from, CallRequest.of(request), row, group, feeds.call(from, request, row, group, turns));
+  void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group)
+      throws InvalidProtocolBufferException {
+    CompletableFuture<?> answer =
+        concernsMessages(request)
+            ? callReceiver(from, request, group)
+            : feeds.call(from, request, row, group, turns);
+    answerLater(from, CallRequest.of(request), row, group, answer);
   }
 
-  void callReceiver(Requester from, GroupRequest request, CatalogGroup row, Group group) {
-    answerLater(
-        from, CallRequest.of(request), row, group, MessageRequests.serve(from, request, group));
+  /**
+   * A {@link MessageCall} has the kind of the calls to feeds, and another number of its only field.
+   */
+  private static boolean concernsMessages(GroupRequest call) {
+    int field =
+        call.getValue().isEmpty() ? 0 : WireFormat.getTagFieldNumber(call.getValue().byteAt(0));
+    return field == MessageCall.DELIVER_FIELD_NUMBER || field == MessageCall.TABLES_FIELD_NUMBER;
   }
 
-  void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+  private static CompletableFuture<byte[]> callReceiver(
+      Requester from, GroupRequest request, Group group) throws InvalidProtocolBufferException {
+    if (from.isClient()) {
+      throw new IllegalArgumentException("only groups send messages");
+    }
+    MessageCall call = MessageCall.parseFrom(request.getValue());
+    MessageReceiver receiver = new MessageReceiver(group);
+    return (call.hasDeliver() ? receiver.deliver(call.getDeliver()) : receiver.tables())
+        .thenApply(MessageAnswer::toByteArray);
+  }
+
+  void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group)
+      throws InvalidProtocolBufferException {
     if (row.getId() != Catalog.GROUP) {
       throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
@@ -190,7 +219,7 @@ final class CallRequests {
     } else {
       String text =
           failure instanceof Error ? failure.toString() : ExceptionText.rawMessage(failure);
-      to.reply(targets.refusal(request.message(), Status.CONFLICT, text));
+      to.reply(Replies.refusal(request.message(), Status.CONFLICT, text));
     }
   }
 

@@ -36,8 +36,9 @@ final class ClientCreations {
    *
    * @throws IllegalArgumentException if the request is invalid or not allowed
    */
-  CompletableFuture<byte[]> create(GroupRequest request, Group catalog) {
-    CreateGroup asked = parse(request);
+  CompletableFuture<byte[]> create(GroupRequest request, Group catalog)
+      throws InvalidProtocolBufferException {
+    CreateGroup asked = CreateGroup.parseFrom(request.getValue());
     String type = Catalog.checkName("the type of a group", asked.getType());
     if (asked.getPurpose() == Purpose.UNRECOGNIZED) {
       throw new IllegalArgumentException("the kind of the group is unknown. Upgrade the nodes");
@@ -60,14 +61,6 @@ final class ClientCreations {
         .libraryPropose(command.toByteArray())
         .thenCompose(outcome -> newGroups.created(idOf(outcome)))
         .thenApply(Ints::toByteArray);
-  }
-
-  private static CreateGroup parse(GroupRequest request) {
-    try {
-      return CreateGroup.parseFrom(request.getValue());
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalArgumentException("the request cannot be parsed", malformed);
-    }
   }
 
   private static int idOf(ProposeResult outcome) {

@@ -58,8 +58,9 @@ public final class FeedRequests implements WatchedGroups {
    * serves listings.
    */
   CompletableFuture<?> call(
-      Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns) {
-    FeedCall call = parse(request);
+      Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns)
+      throws InvalidProtocolBufferException {
+    FeedCall call = FeedCall.parseFrom(request.getValue());
     if (!call.getList().getShards().isEmpty() && group.id() == Catalog.GROUP) {
       return countShards(from, call.getList().getShards(), group)
           .thenApply(FeedAnswer::toByteArray);
@@ -87,14 +88,6 @@ public final class FeedRequests implements WatchedGroups {
     return consumers
         .serve(call, row, group)
         .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());
-  }
-
-  private static FeedCall parse(GroupRequest request) {
-    try {
-      return FeedCall.parseFrom(request.getValue());
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalArgumentException("the call cannot be parsed", malformed);
-    }
   }
 
   /** Only a subscription asks for the groups of one type. */

@@ -10,6 +10,7 @@ import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Reply;
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.SessionRequest;
 import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.paxos.managed.requests.RequestServer.LastRefusal;
@@ -131,7 +132,7 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, SessionRequest request) {
-    boolean isTooLarge = request.hasLargerValue(maxValueBytes);
+    boolean isTooLarge = Runs.hasLarger(request.values(), maxValueBytes);
     if (request.count() > 1 && isTooLarge) {
       request.divide().forEach(single -> send(node, single));
     } else if (node == self && !isTooLarge) {
@@ -143,7 +144,7 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, CallRequest request) {
-    boolean isTooLarge = request.hasLargerValue(maxValueBytes);
+    boolean isTooLarge = Runs.hasLarger(request.values(), maxValueBytes);
     if (request.count() > 1 && isTooLarge) {
       request.divide().forEach(single -> send(node, single));
     } else if (node == self && request.isQuery() && !isTooLarge) {

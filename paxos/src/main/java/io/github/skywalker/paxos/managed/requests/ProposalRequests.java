@@ -91,7 +91,7 @@ record ProposalRequests(
             ? null
             : group.versions().lastingRefusal(request.how());
     if (notReached != null) {
-      GroupReply reply = targets.refusal(request.message(), Status.UNAVAILABLE, notReached);
+      GroupReply reply = Replies.refusal(request.message(), Status.UNAVAILABLE, notReached);
       refused.accept(reply);
       from.reply(reply);
     }
@@ -112,8 +112,8 @@ record ProposalRequests(
     } else if (result.output() instanceof SessionResult outcome
         && outcome.kind() == SessionResult.Kind.CONFLICT
         && !request.values().isEmpty()) {
-      // Senders of all releases report a refusal when they have cancelled its proposal.
-      to.reply(targets.refusal(request.message(), Status.CONFLICT, FirstResult.CONFLICT_DETAIL));
+      // Senders report a refusal when they have cancelled its proposal.
+      to.reply(Replies.refusal(request.message(), Status.CONFLICT, FirstResult.CONFLICT_DETAIL));
     } else if (result.output() instanceof SessionResult outcome) {
       send(
           to,
@@ -136,7 +136,7 @@ record ProposalRequests(
   private GroupReply refusal(GroupRequest request, CatalogGroup row, ProposeResult result) {
     GroupReply reply =
         result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
-            ? targets.refusal(request, result.status(), result.detail())
+            ? Replies.refusal(request, result.status(), result.detail())
             : targets.retry(request, row, result.detail());
     return result.status() == Status.OVERLOADED
         ? reply.toBuilder().setStatus(Status.OVERLOADED.name()).build()

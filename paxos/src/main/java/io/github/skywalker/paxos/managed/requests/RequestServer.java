@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed.requests;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.CallRequest;
@@ -18,11 +19,8 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.NotInlined;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +34,10 @@ public final class RequestServer {
   /** The most nodes that a client is told of at once. */
   private static final int MAX_NAMED_NODES = 32;
 
-  /** Serves the requests of one kind. */
-  private interface Handler {
-    void serve(Requester from, GroupRequest request, LastRefusal refusal);
-  }
-
   /** Serves a request to a group that works on this node. */
   private interface GroupHandler {
-    void serve(Requester from, GroupRequest request, CatalogGroup row, Group group);
+    void serve(Requester from, GroupRequest request, CatalogGroup row, Group group)
+        throws InvalidProtocolBufferException;
   }
 
   /**
@@ -66,7 +60,6 @@ public final class RequestServer {
   private final ClientGate gate;
   private final ProposalRequests proposals;
   private final CallRequests calls;
-  private final Map<GroupRequest.Kind, Handler> handlers = new EnumMap<>(GroupRequest.Kind.class);
 
   public RequestServer(
       NodeResources resources,
@@ -82,31 +75,6 @@ public final class RequestServer {
     this.proposals = new ProposalRequests(resources.clock(), view, targets, sender, attempts);
     this.calls =
         new CallRequests(resources, view, nearest, feeds, targets, sender, attempts, newGroups);
-    for (GroupRequest.Kind kind : GroupRequest.Kind.values()) {
-      handlers.put(kind, handlerOf(kind));
-    }
-  }
-
-  /** A new kind of request does not compile without a row here. */
-  private Handler handlerOf(GroupRequest.Kind kind) {
-    return switch (kind) {
-      case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL -> this::serveSession;
-      case QUERY, QUERY_MACHINE ->
-          callInGroup(
-              (from, request, row, group) ->
-                  calls.query(from, CallRequest.of(request), row, group));
-      case QUERY_RUN -> this::serveQueries;
-      case FEED_CALL -> either(MessageRequests::isFor, calls::callReceiver, calls::callFeed);
-      case VERSION -> callInGroup(calls::version);
-      case MASTER -> callInGroup(calls::master);
-      case LIST_NODES -> callInGroup(calls::listNodes);
-      case CREATE_GROUP -> callInGroup(calls::createGroup);
-      case FEED_POLL -> (from, request, refusal) -> feeds.watches.received(from, request);
-      case PROBE -> (from, request, refusal) -> from.reply(answerProbe(from, request));
-      case NODES -> (from, request, refusal) -> from.reply(runningNodes(request));
-      // RelayServer unpacks the requests that another node has relayed.
-      case RELAYED, NO_KIND, UNRECOGNIZED -> (from, request, refusal) -> refuseKind(from, request);
-    };
   }
 
   public void received(Requester from, List<GroupRequest> requests) {
@@ -120,7 +88,22 @@ public final class RequestServer {
 
   @NotInlined
   void serve(Requester from, GroupRequest request, LastRefusal refusal) {
-    requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
+    switch (request.getKind()) {
+      case OPEN, PROPOSE, PROPOSE_IN_VERSION, PROPOSE_RUN, CANCEL ->
+          serveSession(from, request, refusal);
+      case QUERY, QUERY_MACHINE -> serveInGroup(calls::query, from, request, refusal);
+      case QUERY_RUN -> serveQueries(from, request, refusal);
+      case FEED_CALL -> serveInGroup(calls::callFeed, from, request, refusal);
+      case VERSION -> serveInGroup(calls::version, from, request, refusal);
+      case MASTER -> serveInGroup(calls::master, from, request, refusal);
+      case LIST_NODES -> serveInGroup(calls::listNodes, from, request, refusal);
+      case CREATE_GROUP -> serveInGroup(calls::createGroup, from, request, refusal);
+      case FEED_POLL -> feeds.watches.received(from, request);
+      case PROBE -> from.reply(answerProbe(from, request));
+      case NODES -> from.reply(runningNodes(request));
+      // RelayServer unpacks the requests that another node has relayed.
+      case RELAYED, NO_KIND, UNRECOGNIZED -> refuseKind(from, request);
+    }
   }
 
   private void serveQueries(Requester from, GroupRequest run, LastRefusal refusal) {
@@ -201,21 +184,11 @@ public final class RequestServer {
 
   private void refuseInvalid(
       Requester from, GroupRequest request, IllegalArgumentException invalid) {
-    from.reply(targets.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
   }
 
   private static void refuseKind(Requester from, GroupRequest request) {
     from.reply(Replies.refusal(request, Status.CONFLICT, Replies.INVALID_KIND));
-  }
-
-  private Handler either(Predicate<GroupRequest> isFirst, GroupHandler first, GroupHandler second) {
-    return callInGroup(
-        (from, request, row, group) ->
-            (isFirst.test(request) ? first : second).serve(from, request, row, group));
-  }
-
-  private Handler callInGroup(GroupHandler handler) {
-    return (from, request, refusal) -> serveInGroup(handler, from, request, refusal);
   }
 
   private void serveInGroup(
@@ -244,6 +217,8 @@ public final class RequestServer {
         handler.serve(from, request, row, group);
       } catch (IllegalArgumentException invalid) {
         refuseInvalid(from, request, invalid);
+      } catch (InvalidProtocolBufferException malformed) {
+        from.reply(Replies.refusal(request, Status.CONFLICT, "the request cannot be parsed"));
       }
     }
   }

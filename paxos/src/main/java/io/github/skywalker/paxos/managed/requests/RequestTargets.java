@@ -145,10 +145,6 @@ final class RequestTargets {
     return view.facts(row).most(each -> each.isUp() && each.hasEnded());
   }
 
-  GroupReply refusal(GroupRequest request, Status status, String why) {
-    return Replies.refusal(request, status, why);
-  }
-
   GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
     GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
     boolean leads = view.leader(row) == view.self();

@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.protocol.life.GroupFacts;
 import io.github.skywalker.paxos.protocol.life.ReplicaFacts;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode.Departure;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +73,7 @@ final class MoveCheckTest {
     Map<Integer, Site> sites = new HashMap<>();
     for (int node = 1; node <= 4; node++) {
       boolean isUp = !lost.contains(node);
-      sites.put(node, new Site(node, "", isUp, !isUp, 0, isUp, true, null, false));
+      sites.put(node, new Site(node, "", isUp, !isUp, 0, isUp, true, null, false, Departure.STAYS));
     }
     return new MoveCheck(group, facts, sites).obstacle();
   }

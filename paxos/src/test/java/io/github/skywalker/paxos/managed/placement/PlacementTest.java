@@ -7,6 +7,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CatalogNode.Departure;
 import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,7 +62,16 @@ final class PlacementTest {
     sites.put(
         node,
         new Placement.Site(
-            node, site.zone(), isUp, true, successor, isActive, true, null, site.isWitness()));
+            node,
+            site.zone(),
+            isUp,
+            true,
+            successor,
+            isActive,
+            true,
+            null,
+            site.isWitness(),
+            Departure.STAYS));
   }
 
   private void addGroups(int count, int replicas) {
@@ -249,7 +259,8 @@ final class PlacementTest {
     addNodes("abc");
     addGroups(10, 3);
     addNodes("a");
-    sites.put(1, new Placement.Site(1, "a", false, false, 0));
+    sites.put(
+        1, new Placement.Site(1, "a", false, false, 0, true, true, null, false, Departure.STAYS));
     assertEquals(0, settle());
   }
 
@@ -433,12 +444,14 @@ final class PlacementTest {
     setGroup(GROUP, 3, 1, 2, 3);
     setGroup(GROUP + 1, 3, 1, 3, 4);
     setGroup(GROUP + 2, 2, 1, 3, 4);
-    sites.put(3, new Placement.Site(3, "b", false, false, 0));
+    sites.put(
+        3, new Placement.Site(3, "b", false, false, 0, true, true, null, false, Departure.STAYS));
     drain(4);
     sites.put(2, sites.get(2).withoutSpace());
     assertEquals(0, settle());
 
-    sites.put(3, new Placement.Site(3, "b", true, false, 0));
+    sites.put(
+        3, new Placement.Site(3, "b", true, false, 0, true, true, null, false, Departure.STAYS));
     settle();
     assertEquals(
         List.of("Cab", "Cab", "ab"),
