@@ -53,11 +53,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     }
 
     @Override
-    public boolean isClient() {
-      return true;
-    }
-
-    @Override
     public String clientName() {
       return certifiedName;
     }

@@ -193,6 +193,17 @@ final class ClientTest {
   }
 
   @Test
+  void aClientOfAnOldReleaseIsRefusedWithAdvice() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+
+    try (Stranger old = Stranger.at(cluster.start(0).self())) {
+      String refusal = old.greet(hello().setClient(true).build());
+
+      assertTrue(refusal.contains("older than version 0.8.0"), refusal);
+    }
+  }
+
+  @Test
   @Tag("extended")
   void nodesShareOneCertificateAndAClientCannotJoinWithItsOwn() throws IOException {
     TestAuthority authority = new TestAuthority("test");
@@ -360,7 +371,7 @@ final class ClientTest {
   private Socket rawClient() throws IOException {
     Address node = Address.parse(cluster.address(0));
     Socket socket = new Socket(node.host(), node.port());
-    send(socket, hello().setClient(true).build());
+    send(socket, hello().setClient(true).setKeepsAlive(true).build());
     assertEquals("", Hello.parseFrom(receive(socket)).getRefusal());
     return socket;
   }

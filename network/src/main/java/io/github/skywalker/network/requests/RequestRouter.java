@@ -205,7 +205,10 @@ public final class RequestRouter<T> {
     return calls;
   }
 
-  /** Sends an encoded {@code FeedCall}, which is repeated like a query. Thread: any. */
+  /**
+   * Sends an encoded {@code FeedCall} or {@code MessageCall}, which is repeated like a query.
+   * Thread: any.
+   */
   public CompletableFuture<byte[]> callFeed(
       GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
     return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
@@ -244,11 +247,6 @@ public final class RequestRouter<T> {
               + " this client");
     }
     return count;
-  }
-
-  /** Sends an encoded {@code MessageCall}, which is repeated until its timeout. Thread: any. */
-  public CompletableFuture<byte[]> callReceiver(GroupKey group, byte[] call, Duration timeout) {
-    return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, ReadConsistency.LINEARIZABLE, timeout);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.github.skywalker.network.requests;
 
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
@@ -12,7 +11,6 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -74,7 +72,7 @@ public final class RequestSender {
     reportIfRefused(
         proposal,
         held.isEmpty() && (own != null || groups.isReady(key))
-            ? routers.apply(key.id()).intakeOf(key).propose(proposal, limits)
+            ? routerOf(key).intakeOf(key).propose(proposal, limits)
             : held.add(proposal, null, limits));
   }
 
@@ -131,27 +129,11 @@ public final class RequestSender {
   }
 
   /**
-   * See {@link RequestRouter#query}. Queries have no order, so the node that answers one finds the
-   * group of its name.
+   * Returns the router of the queries to a group. They have no order, so the node that answers one
+   * finds the group of its name.
    */
-  public CompletableFuture<byte[]> query(
-      GroupKey group,
-      OptionalInt machine,
-      byte[] question,
-      ReadConsistency consistency,
-      Duration timeout,
-      Runnable ifNoGroup) {
-    return routers
-        .apply(group.id())
-        .query(group, machine, question, consistency, timeout, ifNoGroup);
-  }
-
-  public CompletableFuture<NodeInfo> master(GroupKey group, Duration timeout) {
-    return routers.apply(group.id()).master(group, timeout);
-  }
-
-  public CompletableFuture<Integer> version(GroupKey group, int machine, Duration timeout) {
-    return routers.apply(group.id()).version(group, machine, timeout);
+  public RequestRouter<?> routerOf(GroupKey group) {
+    return routers.apply(group.id());
   }
 
   /** One router holds all calls, so that their bound is that of the node. */
@@ -163,20 +145,20 @@ public final class RequestSender {
   public <R> CompletableFuture<R> newFuture(GroupKey group) {
     int id = group.hasId() ? KnownGroups.NO_ID : groups.lastIdOf(group.name());
     GroupKey key = id == KnownGroups.NO_ID ? group : GroupKey.of(id);
-    return routers.apply(key.id()).newFuture(key);
+    return routerOf(key).newFuture(key);
   }
 
   /** A group has no room while its proposals would wait behind proposals by key. */
   public boolean hasRoom(GroupKey group) {
     GroupKey key = groups.resolve(group);
-    return held.proposalsBefore(key) == null && routers.apply(key.id()).hasRoom(key);
+    return held.proposalsBefore(key) == null && routerOf(key).hasRoom(key);
   }
 
   public CompletableFuture<Void> awaitRoom(GroupKey group) {
     GroupKey key = groups.resolve(group);
     CompletableFuture<Void> before = held.proposalsBefore(key);
     if (before == null) {
-      return routers.apply(key.id()).awaitRoom(key);
+      return routerOf(key).awaitRoom(key);
     }
     CompletableFuture<Void> room = newFuture(group);
     var unused = before.thenCompose(left -> awaitRoom(group)).thenAccept(room::complete);

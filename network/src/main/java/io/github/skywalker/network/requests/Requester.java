@@ -5,7 +5,9 @@ import io.github.skywalker.proto.GroupReply;
 /** The sender of requests, as the node that serves them sees it. Thread: any. */
 public interface Requester {
   /** Whether the sender is a client, which may use only the groups of the application. */
-  boolean isClient();
+  default boolean isClient() {
+    return true;
+  }
 
   /** The name in the certificate of a client, for the policy; empty if there is none. */
   default String clientName() {

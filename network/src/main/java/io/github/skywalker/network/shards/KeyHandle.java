@@ -8,13 +8,10 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.NodeInfo;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
-import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestSender;
-import io.github.skywalker.network.requests.RoutedGroup;
 import io.github.skywalker.network.requests.ShardCounts;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
@@ -24,16 +21,15 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a key. Each call finds the key's shard anew. Rule G29. Thread: any. */
-final class KeyHandle implements GroupHandle {
+final class KeyHandle extends RoutedHandle {
   private final RoutedShards shards;
-  private final RequestSender requests;
   private final ShardCounts counts;
   private final byte[] key;
 
   KeyHandle(RoutedShards shards, byte[] key) {
+    super(shards.handles());
     this.shards = shards;
-    this.requests = shards.handles().sender();
-    this.counts = requests.counts();
+    this.counts = sender.counts();
     this.key = key;
   }
 
@@ -52,7 +48,8 @@ final class KeyHandle implements GroupHandle {
   }
 
   /** Returns the group of the key, or else the name under which its requests wait. */
-  private GroupKey groupOrShards() {
+  @Override
+  GroupKey target() {
     GroupKey group = group();
     return group == null ? GroupKey.of(shards.name()) : group;
   }
@@ -70,23 +67,19 @@ final class KeyHandle implements GroupHandle {
   }
 
   @Override
-  public GroupHandle withTimeout(Duration timeout) {
-    return new KeyHandle(shards.withTimeout(timeout), key);
+  public GroupHandle withTimeout(Duration time) {
+    return new KeyHandle(shards.withTimeout(time), key);
   }
 
   @Override
   public CompletableFuture<Integer> create(String type, int replicas) {
-    RoutedGroup.checkCreation(type, replicas);
+    Handles.checkCreation(type, replicas);
     return find()
-        .thenCompose(
-            group -> shards.handles().shardCreation().createGroup(group.name(), type, replicas));
+        .thenCompose(group -> handles.shardCreation().createGroup(group.name(), type, replicas));
   }
 
   @Override
-  public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
-    requireNonNull(callback, "callback");
-    boolean setsTimeout = shards.isTimeoutSet() && options.timeout().isEmpty();
-    ProposeOptions how = setsTimeout ? options.withTimeout(shards.timeout()) : options;
+  void send(byte[] value, ProposeOptions how, ProposeCallback callback) {
     ProposeCallback noting =
         result -> {
           noteEnd(result.status());
@@ -94,75 +87,55 @@ final class KeyHandle implements GroupHandle {
         };
     GroupKey group = group();
     if (group != null) {
-      requests.propose(group, value, how, shards.timeout(), noting);
+      sender.propose(group, value, how, timeout, noting);
     } else {
-      requests.proposeByKey(shards.name(), key, value, how, shards.timeout(), noting);
+      sender.proposeByKey(shards.name(), key, value, how, timeout, noting);
     }
-  }
-
-  @Override
-  public CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options) {
-    CompletableFuture<ProposeResult> result = newFuture();
-    propose(value, options, result::complete);
-    return result;
-  }
-
-  @Override
-  public CompletableFuture<ProposeResult> call(byte[] value, ProposeOptions options) {
-    return requests
-        .calls()
-        .begin(this, value, options, shards.isTimeoutSet() ? shards.timeout() : null);
   }
 
   @Override
   public CompletableFuture<NodeInfo> master() {
-    return pass(find().thenCompose(group -> requests.master(group, shards.timeout())));
+    return pass(find().thenCompose(group -> sender.routerOf(group).master(group, timeout)));
   }
 
   @Override
   public CompletableFuture<Integer> version(int machineId) {
-    return pass(find().thenCompose(group -> requests.version(group, machineId, shards.timeout())));
+    return pass(
+        find().thenCompose(group -> sender.routerOf(group).version(group, machineId, timeout)));
   }
 
   @Override
-  public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return query(OptionalInt.empty(), question, consistency);
-  }
-
-  @Override
-  public CompletableFuture<byte[]> query(
-      int machineId, byte[] question, ReadConsistency consistency) {
-    return query(OptionalInt.of(machineId), question, consistency);
-  }
-
-  private CompletableFuture<byte[]> query(
-      OptionalInt machine, byte[] question, ReadConsistency consistency) {
+  CompletableFuture<byte[]> ask(OptionalInt machine, byte[] question, ReadConsistency consistency) {
     requireNonNull(consistency, "consistency");
     GroupKey known = group();
     if (known != null) {
-      return requests.query(
-          known,
-          machine,
-          question,
-          consistency,
-          shards.timeout(),
-          () -> noteEnd(Status.INVALID_NODE));
+      return askIn(known, machine, question, consistency, timeout);
     }
     byte[] own = question.clone(); // The caller may use its array again.
-    Clock clock = requests.clock();
-    long deadline = clock.nanos() + shards.timeout().toNanos();
+    Clock clock = sender.clock();
+    long deadline = clock.nanos() + timeout.toNanos();
     return pass(
-        requests
-            .countShards(shards.name(), own, shards.timeout())
+        sender
+            .countShards(shards.name(), own, timeout)
             .thenCompose(
                 count ->
-                    requests.query(
+                    askIn(
                         among(count),
                         machine,
                         own,
                         consistency,
-                        Duration.ofNanos(deadline - clock.nanos()),
-                        () -> {})));
+                        Duration.ofNanos(deadline - clock.nanos()))));
+  }
+
+  private CompletableFuture<byte[]> askIn(
+      GroupKey group,
+      OptionalInt machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration time) {
+    return sender
+        .routerOf(group)
+        .query(group, machine, question, consistency, time, () -> noteEnd(Status.INVALID_NODE));
   }
 
   /** Returns a future of this handle that ends like another one. */
@@ -184,26 +157,14 @@ final class KeyHandle implements GroupHandle {
 
   /** While the number is unknown, one proposal has room. Its result tells if no shards exist. */
   @Override
-  public boolean hasRoom() {
-    return requests.hasRoom(groupOrShards());
-  }
-
-  @Override
   public CompletableFuture<Void> awaitRoom() {
-    CompletableFuture<Void> room = requests.awaitRoom(groupOrShards());
-    return group() != null
-        ? room
-        : pass(room.thenCompose(sent -> requests.awaitRoom(groupOrShards())));
+    CompletableFuture<Void> room = sender.awaitRoom(target());
+    return group() != null ? room : pass(room.thenCompose(sent -> sender.awaitRoom(target())));
   }
 
   @Override
   public GroupFeed feed() {
-    return shards.handles().feeds().ofKey(key, this::find);
-  }
-
-  @Override
-  public <T extends @Nullable Object> CompletableFuture<T> newFuture() {
-    return requests.newFuture(groupOrShards());
+    return handles.feeds().ofKey(key, this::find);
   }
 
   @Override

@@ -7,22 +7,16 @@ import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Shard;
 import io.github.skywalker.api.Shards;
-import io.github.skywalker.network.requests.RoutedGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The shards with one name, in a node or a client. Thread: any.
- *
- * @param isTimeoutSet whether the caller has set the timeout, so that it replaces that of a group
- */
-record RoutedShards(Handles handles, String name, Duration timeout, boolean isTimeoutSet)
-    implements Shards {
+/** The shards with one name, in a node or a client. Thread: any. */
+record RoutedShards(Handles handles, String name) implements Shards {
 
   @Override
   public RoutedShards withTimeout(Duration time) {
-    return new RoutedShards(handles, name, RoutedGroup.checkTimeout(this, time), true);
+    return new RoutedShards(handles.withTimeout(this, time), name);
   }
 
   @Override
@@ -36,7 +30,7 @@ record RoutedShards(Handles handles, String name, Duration timeout, boolean isTi
 
   @Override
   public CompletableFuture<Integer> count() {
-    return handles.sender().countShards(name, new byte[0], timeout);
+    return handles.sender().countShards(name, new byte[0], handles.timeout());
   }
 
   @Override
@@ -57,9 +51,7 @@ record RoutedShards(Handles handles, String name, Duration timeout, boolean isTi
   }
 
   private GroupHandle handleOf(String group) {
-    GroupHandle handle =
-        new RoutedGroup(group, handles.sender(), handles.feeds(), handles.shardCreation(), timeout);
-    return isTimeoutSet ? handle.withTimeout(timeout) : handle;
+    return new RoutedGroup(handles, group, handles.shardCreation());
   }
 
   @Override

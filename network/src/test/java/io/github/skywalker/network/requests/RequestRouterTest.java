@@ -10,6 +10,7 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.shards.Handles;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.time.Duration;
@@ -250,7 +251,7 @@ final class RequestRouterTest {
     openSessionWithRuns();
     RequestSender sender =
         new RequestSender(KnownGroups.NONE, id -> router, loop, loop, refusal -> {});
-    GroupHandle group = new RoutedGroup(GROUP.name(), sender, null, null, TIMEOUT);
+    GroupHandle group = new Handles(sender, null, null, null, TIMEOUT, false).group(GROUP.name());
     for (int i = 0; i < 50; i++) {
       var unused = group.propose(new byte[1], ProposeOptions.DEFAULT);
       unused = group.propose(new byte[1]);

@@ -12,7 +12,6 @@ import io.github.skywalker.proto.ImportedGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,8 +39,6 @@ import java.util.function.Consumer;
  * <p>The calls block, so they must not run on a thread of a node. Not thread-safe.
  */
 public final class GroupImport {
-  /** The longest wait for a new cluster to agree on its format. */
-  private static final Duration FOUNDING_TIME = Duration.ofSeconds(30);
 
   private final ImportChannel channel;
   private final Path directory;
@@ -156,17 +153,12 @@ public final class GroupImport {
   }
 
   private ImportResult plan(ImportStep whole, List<ImportedState> states) throws IOException {
-    long deadline = channel.deadlineAfter(FOUNDING_TIME);
-    while (true) {
-      ImportResult plan = channel.run(withGroups(whole, Kind.PLAN, states));
-      if (plan.getGroupsCount() == states.size()) {
-        return plan;
-      } else if (!channel.pauseBefore(deadline)) {
-        throw new IOException(
-            "The cluster is not founded yet. Start a majority of its founders, and repeat the"
-                + " call");
-      }
+    ImportResult plan = channel.run(withGroups(whole, Kind.PLAN, states));
+    if (plan.getGroupsCount() != states.size()) { // A founder of 0.8.0 still chooses its format.
+      throw new IOException(
+          "The cluster is not founded yet. Start a majority of its founders, and repeat the call");
     }
+    return plan;
   }
 
   private static ImportStep.Builder withGroups(

@@ -37,7 +37,12 @@ public final class RoutedCalls {
     this.feeds = createFeeds(resources);
     this.handles =
         new Handles(
-            routers.sender(), feeds, calls::createGroup, calls::createShards, DEFAULT_TIMEOUT);
+            routers.sender(),
+            feeds,
+            calls::createGroup,
+            calls::createShards,
+            DEFAULT_TIMEOUT,
+            false);
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {
@@ -109,6 +114,7 @@ public final class RoutedCalls {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     return routers
         .sender()
+        .routerOf(GroupKey.of(group))
         .query(
             GroupKey.of(group),
             machine,

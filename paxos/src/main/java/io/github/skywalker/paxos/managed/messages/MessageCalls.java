@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed.messages;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.proto.MessageAnswer;
@@ -33,7 +34,8 @@ public record MessageCalls(IntFunction<RequestRouter<Integer>> routers, Duration
   private CompletableFuture<MessageAnswer> call(int group, MessageCall.Builder call) {
     return routers
         .apply(group)
-        .callReceiver(GroupKey.of(group), call.build().toByteArray(), timeout)
+        .callFeed(
+            GroupKey.of(group), call.build().toByteArray(), ReadConsistency.LINEARIZABLE, timeout)
         .thenApply(MessageCalls::parse);
   }
 

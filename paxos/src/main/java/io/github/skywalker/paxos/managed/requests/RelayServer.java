@@ -103,11 +103,6 @@ final class RelayServer {
     }
 
     @Override
-    public boolean isClient() {
-      return true;
-    }
-
-    @Override
     public String clientName() {
       return name;
     }

@@ -227,10 +227,6 @@ final class RequestRelay {
 
   /** A client that has the answer to its probe. The other node's answer serves the next probe. */
   private record Answered(Requester client) implements Requester {
-    @Override
-    public boolean isClient() {
-      return true;
-    }
 
     @Override
     public String clientName() {
@@ -243,10 +239,6 @@ final class RequestRelay {
 
   /** A client that names this node, because it does not reach the node's own address. */
   private record OwnClient(Requester client, int self) implements Requester {
-    @Override
-    public boolean isClient() {
-      return true;
-    }
 
     @Override
     public String clientName() {
