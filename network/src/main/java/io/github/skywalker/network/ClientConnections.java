@@ -31,15 +31,14 @@ final class ClientConnections {
   private final ArrivingFrames arriving;
   private final Set<Channel> open = new LinkedHashSet<>();
 
-  ClientConnections(
-      ConnectionLoops loops, NodeOptions options, Timeouts timeouts, Reporter reporter) {
-    this.loops = loops;
+  ClientConnections(Endpoint node, NodeOptions options) {
+    this.loops = node.loops();
     this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);
     this.maxValueBytes = options.managed().map(ManagedOptions::maxClientValueBytes).orElse(0);
     this.hasPolicy = options.managed().flatMap(ManagedOptions::clientPolicy).isPresent();
     this.maxOutgoingBytes = options.maxOutgoingBytes();
-    this.stallMillis = timeouts.stallMillis();
-    this.reporter = reporter;
+    this.stallMillis = node.timeouts().stallMillis();
+    this.reporter = node.reporter();
     this.arriving = new ArrivingFrames(options.maxPendingBytes());
   }
 

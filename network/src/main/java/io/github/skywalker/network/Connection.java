@@ -44,26 +44,21 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     CLOSED
   }
 
-  private final ConnectionLoops loops;
-  private final Handshake handshake;
-  private final @Nullable Tls tls;
-  private final Reporter reporter;
-  private final int handshakeMillis;
+  final ConnectionLoops loops;
+  final Handshake handshake;
+  final @Nullable Tls tls;
+  final Reporter reporter;
+  final Timeouts timeouts;
   private volatile Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Future<?> timeout;
 
-  Connection(
-      ConnectionLoops loops,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      int handshakeMillis) {
-    this.loops = loops;
-    this.handshake = handshake;
-    this.tls = tls;
-    this.reporter = reporter;
-    this.handshakeMillis = handshakeMillis;
+  Connection(Endpoint node) {
+    this.loops = node.loops();
+    this.handshake = node.handshake();
+    this.tls = node.tls();
+    this.reporter = node.reporter();
+    this.timeouts = node.timeouts();
   }
 
   /** The name of the other end, for the log. */
@@ -101,18 +96,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
   /** Called when the connection has ended. */
   abstract void ended();
-
-  final ConnectionLoops loops() {
-    return loops;
-  }
-
-  final Handshake handshake() {
-    return handshake;
-  }
-
-  final Reporter reporter() {
-    return reporter;
-  }
 
   /**
    * Returns the channel.
@@ -155,21 +138,6 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
    */
   final @Nullable String flawOfCertificate(int node) {
     return tls == null ? null : tls.flaw(channel(), node);
-  }
-
-  /** Like {@link #flawOfCertificate}, for a node whose id does not matter. */
-  final @Nullable String flawOfVisitorCertificate() {
-    return tls == null ? null : tls.flawOfAnyNode(channel());
-  }
-
-  /** Like {@link #flawOfCertificate}, for a client. */
-  final @Nullable String flawOfClientCertificate(boolean hasPolicy) {
-    return tls == null ? null : tls.flawOfClient(channel(), hasPolicy);
-  }
-
-  /** Returns the name of an accepted client for the policy; empty if it has none. */
-  final String nameOfClient() {
-    return tls == null ? "" : tls.nameOfClient(channel());
   }
 
   /** Completes the handshake. From now on, frames are accepted. */
@@ -215,7 +183,10 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   public void handlerAdded(ChannelHandlerContext context) {
     channel = context.channel();
     channel.closeFuture().addListener(done -> loops.onNetworkLoop(this::channelClosed));
-    timeout = channel.eventLoop().schedule(this::timedOut, handshakeMillis, TimeUnit.MILLISECONDS);
+    timeout =
+        channel
+            .eventLoop()
+            .schedule(this::timedOut, timeouts.handshakeMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -290,7 +261,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   }
 
   private void timedOut() {
-    fail("the handshake took longer than " + handshakeMillis + " ms");
+    fail("the handshake took longer than " + timeouts.handshakeMillis() + " ms");
     // fail() has no effect if the last message is still being written.
     close();
   }

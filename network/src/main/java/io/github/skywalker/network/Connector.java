@@ -6,39 +6,22 @@ import io.github.skywalker.util.ExceptionText;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/** Establishes connections to other nodes. Thread: network loop. */
-final class Connector {
+/**
+ * Establishes connections to other nodes. Thread: network loop.
+ *
+ * @param receiver learns of the connections
+ */
+record Connector(
+    Transport transport,
+    Resolver resolver,
+    Endpoint node,
+    LinkLimits limits,
+    Network.Receiver receiver) {
 
   /** The part of an error message that names the system call and the number of the error. */
   private static final Pattern SYSTEM_CALL =
       Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
-
-  private final ConnectionLoops loops;
-  private final Transport transport;
-  private final Resolver resolver;
-  private final Handshake handshake;
-  private final @Nullable Tls tls;
-  private final Reporter reporter;
-  private final Timeouts timeouts;
-
-  Connector(
-      Transport transport,
-      ConnectionLoops loops,
-      Resolver resolver,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      Timeouts timeouts) {
-    this.loops = loops;
-    this.transport = transport;
-    this.resolver = resolver;
-    this.handshake = handshake;
-    this.tls = tls;
-    this.reporter = reporter;
-    this.timeouts = timeouts;
-  }
 
   EventLoop loop() {
     return transport.loop();
@@ -46,7 +29,7 @@ final class Connector {
 
   /** Creates a connection to an address of a peer, without connecting it. */
   OutgoingConnection connection(Link link, Member address, Lane lane) {
-    return new OutgoingConnection(loops, handshake, tls, reporter, timeouts, link, address, lane);
+    return new OutgoingConnection(node, link, address, lane);
   }
 
   /** Starts to connect. The connection reports the result to its link. */
@@ -65,7 +48,7 @@ final class Connector {
     }
     var unused =
         transport.connect(
-            address, tls, Handshake.MAX_HELLO_BYTES, connection, connection::unreachable);
+            address, node.tls(), Handshake.MAX_HELLO_BYTES, connection, connection::unreachable);
   }
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */

@@ -33,15 +33,8 @@ final class IncomingConnection extends Connection {
   private Lane lane = Lane.PROMPT;
   private @Nullable Identity peer;
 
-  IncomingConnection(
-      ConnectionLoops loops,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      int handshakeMillis,
-      IncomingConnections incomingConnections,
-      Receiver receiver) {
-    super(loops, handshake, tls, reporter, handshakeMillis);
+  IncomingConnection(Endpoint node, IncomingConnections incomingConnections, Receiver receiver) {
+    super(node);
     this.incomingConnections = incomingConnections;
     this.receiver = receiver;
   }
@@ -86,15 +79,15 @@ final class IncomingConnection extends Connection {
       greetedByVisitor(hello);
       return;
     }
-    String flaw = handshake().flawOfIntroduction(hello);
+    String flaw = handshake.flawOfIntroduction(hello);
     if (flaw == null) {
       flaw = flawOfCertificate(hello.getNodeId());
     }
     if (flaw == null) {
-      flaw = handshake().flawOfExpectation(hello);
+      flaw = handshake.flawOfExpectation(hello);
     }
     if (flaw != null) {
-      fail(flaw, handshake().refusal(hello, flaw));
+      fail(flaw, handshake.refusal(hello, flaw));
       return;
     }
     lane = Handshake.lane(hello);
@@ -103,14 +96,14 @@ final class IncomingConnection extends Connection {
   }
 
   private void greetedByVisitor(Hello hello) {
-    Visitors visitors = handshake().visitors();
+    Visitors visitors = handshake.visitors();
     ClientConnections clients = incomingConnections.clients();
-    String flaw = handshake().flawOfProgram(hello);
-    if (flaw == null) {
+    String flaw = handshake.flawOfProgram(hello);
+    if (flaw == null && tls != null) {
       flaw =
           hello.getClient()
-              ? flawOfClientCertificate(clients.hasPolicy())
-              : flawOfVisitorCertificate();
+              ? tls.flawOfClient(channel(), clients.hasPolicy())
+              : tls.flawOfAnyNode(channel());
     }
     if (flaw == null && hello.getClient()) {
       flaw = clients.refusal(hello);
@@ -128,7 +121,7 @@ final class IncomingConnection extends Connection {
     }
     if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
       String reason = flaw != null ? flaw : "this node lacks NodeOptions.managed";
-      fail(reason, handshake().refusal(hello, reason));
+      fail(reason, handshake.refusal(hello, reason));
       return;
     }
     if (!hello.getClient()) {
@@ -147,7 +140,10 @@ final class IncomingConnection extends Connection {
       incomingConnections.ended(this, null);
       String name = withOrigin("a client");
       // A node without a policy needs the name too, for the nodes to which it relays.
-      String certifiedName = flawOfClientCertificate(true) == null ? nameOfClient() : "";
+      String certifiedName =
+          tls != null && tls.flawOfClient(channel(), true) == null
+              ? tls.nameOfClient(channel())
+              : "";
       clients.add(channel(), this, name, certifiedName, visitors, () -> send(answer));
     } else {
       channel()
@@ -178,7 +174,7 @@ final class IncomingConnection extends Connection {
       refused(STALE_BOOT);
       return;
     }
-    Hello answer = handshake().answer(lane, admitted.nodeId());
+    Hello answer = handshake.answer(lane, admitted.nodeId());
     open();
     incomingConnections.opened(this, () -> send(answer));
     known.add(this);
@@ -208,19 +204,18 @@ final class IncomingConnection extends Connection {
     if (waiting > MAX_PASSED_BYTES && waiting > cost) {
       channel().config().setAutoRead(false);
     }
-    loops()
-        .onNetworkLoop(
-            () -> {
-              if (passedBytes.addAndGet(-cost) == 0) {
-                channel().config().setAutoRead(true);
-              }
-              take(message);
-            });
+    loops.onNetworkLoop(
+        () -> {
+          if (passedBytes.addAndGet(-cost) == 0) {
+            channel().config().setAutoRead(true);
+          }
+          take(message);
+        });
   }
 
   private void take(Envelope message) {
     if (message.getMessageCase() == Envelope.MessageCase.MESSAGE_NOT_SET) {
-      reporter().refused(party(), "it sent a message of an unknown kind");
+      reporter.refused(party(), "it sent a message of an unknown kind");
     } else if (!isClosed()) {
       receiver.received(identity().nodeId(), identity().boot(), message);
     }

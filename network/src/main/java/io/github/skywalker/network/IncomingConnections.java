@@ -17,11 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingConnections extends ChannelInitializer<Channel> {
 
-  private final ConnectionLoops loops;
-  private final Handshake handshake;
-  private final @Nullable Tls tls;
-  private final Reporter reporter;
-  private final Timeouts timeouts;
+  private final Endpoint node;
   private final Peers peers;
   private final Receiver receiver;
   private final int maxFrameBytes;
@@ -35,27 +31,15 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   /** The number of all connections, for other threads. */
   private volatile int count;
 
-  IncomingConnections(
-      ConnectionLoops loops,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      Timeouts timeouts,
-      Peers peers,
-      Receiver receiver,
-      NodeOptions options) {
-    this.loops = loops;
-    this.handshake = handshake;
-    this.tls = tls;
-    this.reporter = reporter;
-    this.timeouts = timeouts;
+  IncomingConnections(Endpoint node, Peers peers, Receiver receiver, NodeOptions options) {
+    this.node = node;
     this.peers = peers;
     this.receiver = receiver;
     this.maxFrameBytes = options.maxFrameBytes();
     this.maxConnections = options.maxConnections();
     this.isManaged = options.managed().isPresent();
     this.maxHelloBytes = isManaged ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
-    this.clients = new ClientConnections(loops, options, timeouts, reporter);
+    this.clients = new ClientConnections(node, options);
   }
 
   boolean isManaged() {
@@ -66,8 +50,10 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   protected void initChannel(Channel channel) {
     if (greeting.size() + open.size() >= maxConnections) {
       if (greeting.isEmpty()) {
-        reporter.refused(
-            Party.of("a connection"), "the limit of " + maxConnections + " connections is reached");
+        node.reporter()
+            .refused(
+                Party.of("a connection"),
+                "the limit of " + maxConnections + " connections is reached");
         var unused = channel.close();
         return;
       }
@@ -79,11 +65,10 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
                   + maxConnections
                   + " connections is reached, and this one has not completed its handshake");
     }
-    IncomingConnection incoming =
-        new IncomingConnection(
-            loops, handshake, tls, reporter, timeouts.handshakeMillis(), this, receiver);
+    IncomingConnection incoming = new IncomingConnection(node, this, receiver);
     greeting.add(incoming);
     count = greeting.size() + open.size();
+    Tls tls = node.tls();
     if (tls != null) {
       channel.pipeline().addLast(tls.handler(false, (InetSocketAddress) channel.remoteAddress()));
     }
@@ -116,17 +101,18 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     frames.limit(maxFrameBytes);
     greeting.remove(incoming);
     open.add(incoming);
-    loops.adopt(
-        incoming.channel(),
-        ConnectionLoops.Use.of(incoming.lane()),
-        () -> {
-          StallDetector.watchReceiving(
-              incoming.channel(),
-              frames,
-              timeouts.stallMillis(),
-              () -> incoming.fail("it stopped in the middle of a frame"));
-          answer.run();
-        });
+    node.loops()
+        .adopt(
+            incoming.channel(),
+            ConnectionLoops.Use.of(incoming.lane()),
+            () -> {
+              StallDetector.watchReceiving(
+                  incoming.channel(),
+                  frames,
+                  node.timeouts().stallMillis(),
+                  () -> incoming.fail("it stopped in the middle of a frame"));
+              answer.run();
+            });
   }
 
   /**

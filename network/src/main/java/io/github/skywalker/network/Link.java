@@ -60,7 +60,8 @@ final class Link {
   private @Nullable Future<?> retry;
   private long openedNanos;
 
-  Link(Peer peer, PeerAddresses addresses, Lane lane, Connector connector, LinkLimits limits) {
+  Link(Peer peer, PeerAddresses addresses, Lane lane, Connector connector) {
+    LinkLimits limits = connector.limits();
     this.peer = peer;
     this.addresses = addresses;
     this.lane = lane;

@@ -131,9 +131,8 @@ public final class NettyAddress implements BoundAddress {
     Identity self = new Identity(options.self(), ByteString.copyFrom(dataId), boot);
     reporter.labels = admission.labels();
     Handshake handshake = new Handshake(self, options.clusterName(), admission);
-    NettyNetwork network =
-        new NettyNetwork(
-            socket, transport, loops, options, handshake, tls, reporter, receiver, timeouts);
+    Endpoint node = new Endpoint(loops, handshake, tls, reporter, timeouts);
+    NettyNetwork network = new NettyNetwork(socket, transport, node, options, receiver);
     incomingConnections = network.incomingConnections();
     return network;
   }

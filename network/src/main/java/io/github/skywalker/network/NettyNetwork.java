@@ -64,20 +64,16 @@ public final class NettyNetwork implements Network {
   NettyNetwork(
       Channel listening,
       Transport transport,
-      ConnectionLoops loops,
+      Endpoint node,
       NodeOptions options,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      Receiver receiver,
-      Timeouts timeouts) {
+      Receiver receiver) {
     int self = options.self().nodeId();
     this.listening = listening;
+    this.reporter = node.reporter();
     this.receiver = new GuardedReceiver(receiver, reporter.labels);
-    this.reporter = reporter;
-    this.tls = tls;
+    this.tls = node.tls();
     this.transport = transport;
-    this.loops = loops;
+    this.loops = node.loops();
     this.resolver = new Resolver("skywalker-resolver-" + self);
     LinkLimits limits =
         new LinkLimits(
@@ -85,15 +81,11 @@ public final class NettyNetwork implements Network {
             options.maxOutgoingBytes(),
             options.reconnectPeriod().toNanos(),
             TimeUnit.SECONDS.toNanos(RARE_PAUSE_SECONDS));
-    Connector connector =
-        new Connector(transport, loops, resolver, handshake, tls, reporter, timeouts);
-    this.peers = new Peers(self, connector, limits, reporter, this.receiver);
-    this.incomingConnections =
-        new IncomingConnections(
-            loops, handshake, tls, reporter, timeouts, peers, this.receiver, options);
-    this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), timeouts);
+    this.peers = new Peers(self, new Connector(transport, resolver, node, limits, this.receiver));
+    this.incomingConnections = new IncomingConnections(node, peers, this.receiver, options);
+    this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), node.timeouts());
     if (tls != null) {
-      tls.watch(transport.loop(), timeouts.tlsRefreshMillis());
+      tls.watch(transport.loop(), node.timeouts().tlsRefreshMillis());
     }
   }
 

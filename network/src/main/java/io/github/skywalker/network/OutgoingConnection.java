@@ -17,7 +17,6 @@ final class OutgoingConnection extends Connection {
   private final Link link;
   private final Member address;
   private final Lane lane;
-  private final int stallMillis;
 
   /** Whether the TCP connection was established. */
   private boolean established;
@@ -30,20 +29,11 @@ final class OutgoingConnection extends Connection {
    *
    * @param address the id of the expected node, and the address to connect to
    */
-  OutgoingConnection(
-      ConnectionLoops loops,
-      Handshake handshake,
-      @Nullable Tls tls,
-      Reporter reporter,
-      Timeouts timeouts,
-      Link link,
-      Member address,
-      Lane lane) {
-    super(loops, handshake, tls, reporter, timeouts.handshakeMillis());
+  OutgoingConnection(Endpoint node, Link link, Member address, Lane lane) {
+    super(node);
     this.link = link;
     this.address = address;
     this.lane = lane;
-    this.stallMillis = timeouts.stallMillis();
   }
 
   /** Whether no node was behind the address. A proxy accepts the connection then, and closes it. */
@@ -75,7 +65,7 @@ final class OutgoingConnection extends Connection {
       refused(flaw);
       return;
     }
-    Hello hello = handshake().introduction(lane, address, link.isLogged(address));
+    Hello hello = handshake.introduction(lane, address, link.isLogged(address));
     var unused =
         channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
   }
@@ -90,12 +80,12 @@ final class OutgoingConnection extends Connection {
   void greeted(Hello answer) {
     if (!answer.getRefusal().isEmpty()) {
       failing("it refuses this node: " + Reporter.printable(answer.getRefusal()));
-      reporter().refusedBy(party(), answer.getRefusalKind(), answer.getRefusal());
-      handshake().refusedBy(address.nodeId(), answer);
+      reporter.refusedBy(party(), answer.getRefusalKind(), answer.getRefusal());
+      handshake.refusedBy(address.nodeId(), answer);
       close();
       return;
     }
-    String flaw = handshake().flawOfAnswer(answer, address.nodeId());
+    String flaw = handshake.flawOfAnswer(answer, address.nodeId());
     if (flaw != null) {
       refused(flaw);
       return;
@@ -111,14 +101,13 @@ final class OutgoingConnection extends Connection {
   @Override
   void admitted(Identity peer) {
     open();
-    loops()
-        .adopt(
-            channel(),
-            ConnectionLoops.Use.of(lane),
-            () -> {
-              StallDetector.watchSending(channel(), stallMillis, this::close);
-              loops().onNetworkLoop(() -> begin(peer));
-            });
+    loops.adopt(
+        channel(),
+        ConnectionLoops.Use.of(lane),
+        () -> {
+          StallDetector.watchSending(channel(), timeouts.stallMillis(), this::close);
+          loops.onNetworkLoop(() -> begin(peer));
+        });
   }
 
   private void begin(Identity peer) {

@@ -35,19 +35,13 @@ final class Peer {
   /** The address that the log should contain; null if the node is not connected. */
   private volatile @Nullable Member presentAddress;
 
-  Peer(
-      PeerAddresses addresses,
-      int nodeId,
-      Connector connector,
-      LinkLimits limits,
-      Reporter reporter,
-      Receiver receiver) {
+  Peer(PeerAddresses addresses, int nodeId, Connector connector) {
     this.nodeId = nodeId;
     this.addresses = addresses;
-    this.reporter = reporter;
-    this.receiver = receiver;
-    this.prompt = new Link(this, addresses, Lane.PROMPT, connector, limits);
-    this.bulk = new Link(this, addresses, Lane.BULK, connector, limits);
+    this.reporter = connector.node().reporter();
+    this.receiver = connector.receiver();
+    this.prompt = new Link(this, addresses, Lane.PROMPT, connector);
+    this.bulk = new Link(this, addresses, Lane.BULK, connector);
   }
 
   /** Whether the connections of the prompt lane are open in both directions. Thread: any. */

@@ -2,7 +2,6 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.AddressSource;
-import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.util.NodeIds;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,20 +21,14 @@ final class Peers {
 
   private final int self;
   private final Connector connector;
-  private final LinkLimits limits;
-  private final Reporter reporter;
-  private final Receiver receiver;
   private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
 
   /** The nodes that were removed, and that old memberships may still name. */
   private final Set<Integer> forgotten = new HashSet<>();
 
-  Peers(int self, Connector connector, LinkLimits limits, Reporter reporter, Receiver receiver) {
+  Peers(int self, Connector connector) {
     this.self = self;
     this.connector = connector;
-    this.limits = limits;
-    this.reporter = reporter;
-    this.receiver = receiver;
   }
 
   /** Returns a peer; null if it is unknown. Thread: any. */
@@ -106,14 +99,7 @@ final class Peers {
   }
 
   private Peer add(Member member, AddressSource source) {
-    Peer peer =
-        new Peer(
-            new PeerAddresses(member, source),
-            member.nodeId(),
-            connector,
-            limits,
-            reporter,
-            receiver);
+    Peer peer = new Peer(new PeerAddresses(member, source), member.nodeId(), connector);
     forgotten.remove(member.nodeId());
     peers.put(member.nodeId(), peer);
     peer.begin();
