@@ -2,16 +2,13 @@ package io.github.skywalker.examples.journey.legacy;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.machine.rocksdb.DamageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.iq80.leveldb.DBFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,10 +33,6 @@ public final class Conversion {
   /** The engine in Java can fail while it compacts a database that has just been opened. */
   private static final int ATTEMPTS = 3;
 
-  private static final Pattern SHORTAGE =
-      Pattern.compile(
-          "Too many open files|allocate memory|OutOfMemory|[Dd]enied|not permitted|No space left");
-
   private final Path old;
 
   public Conversion(Path old) {
@@ -56,17 +49,25 @@ public final class Conversion {
       return;
     }
     requireSpace(RESERVE_BYTES);
-    String damage = "";
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (int attempt = 1; ; attempt++) {
       try {
         copy(engine, executedUpTo, target);
         return;
-      } catch (DamageException found) {
-        damage = String.valueOf(found.getMessage());
+      } catch (DamageException | EngineFailure failed) {
+        if (attempt < ATTEMPTS) {
+          continue;
+        }
+        if (failed instanceof EngineFailure) {
+          throw failed;
+        }
+        log.warn(
+            "The database {} is not converted, and will be rebuilt from the log: {}",
+            old,
+            failed.getMessage());
+        Files.write(rebuildMark(), new byte[0]);
+        return;
       }
     }
-    log.warn("The database {} is not converted, and will be rebuilt from the log: {}", old, damage);
-    Files.write(rebuildMark(), new byte[0]);
   }
 
   private void copy(DBFactory engine, long executedUpTo, Target target) throws IOException {
@@ -74,11 +75,7 @@ public final class Conversion {
     try {
       reader = new LevelDbReader(old, engine);
     } catch (IOException | RuntimeException unreadable) {
-      if (isLocked(unreadable)) {
-        throw new IOException(
-            "The database " + old + " is in use; stop the other server", unreadable);
-      }
-      throw explain(unreadable);
+      throw new EngineFailure(old, unreadable);
     }
     try (reader) {
       long instance = reader.instance();
@@ -93,23 +90,26 @@ public final class Conversion {
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
     } catch (RuntimeException unreadable) {
-      throw explain(unreadable);
+      throw new EngineFailure(old, unreadable);
     }
   }
 
-  /** Neither engine has a type of exception for damage. */
-  private IOException explain(Exception unreadable) {
-    return Throwables.getCausalChain(unreadable).stream()
-            .anyMatch(cause -> SHORTAGE.matcher(cause.toString()).find())
-        ? new IOException(
-            "The database " + old + " is kept, but cannot be read: " + unreadable, unreadable)
-        : new DamageException(unreadable.toString());
-  }
+  /**
+   * It proves no damage: both engines have the same exceptions for a lock, a shortage and damage.
+   */
+  private static final class EngineFailure extends IOException {
+    private static final long serialVersionUID = 1L;
 
-  /** The Java port has no message for a lock that its own process holds. */
-  private static boolean isLocked(Exception failure) {
-    return failure instanceof OverlappingFileLockException
-        || String.valueOf(failure.getMessage()).matches("(?s).*\\b[Ll]ock\\b.*");
+    EngineFailure(Path database, Exception cause) {
+      super(
+          "The database "
+              + database
+              + " is kept, but cannot be read: "
+              + cause
+              + ". If it is in use, stop the other server. If it is damaged, move it away; it is"
+              + " then rebuilt from a checkpoint and the log",
+          cause);
+    }
   }
 
   private long size() throws IOException {

@@ -101,7 +101,7 @@ class ConversionTest {
         new Iq80DBFactory() {
           @Override
           public DB open(File path, Options options) throws IOException {
-            throw new IOException(path + ": Too many open files");
+            throw new IOException(path + ": Zu viele offene Dateien");
           }
         };
     try (Replica replica = open("group-0")) {
