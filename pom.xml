@@ -119,6 +119,8 @@
     <awaitility.version>4.4.1</awaitility.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <!-- Kafka 4 does not use ZooKeeper, which the tests of saber need. -->
+    <kafka.version>3.9.2</kafka.version>
     <jcstress.version>0.16</jcstress.version>
     <jmh.version>1.37</jmh.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>

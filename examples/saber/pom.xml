@@ -20,8 +20,6 @@
     <!-- With 3.10.0, servers refuse quorum certificates that released versions of saber accept: ZooCfgOnSaberTest. -->
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
-    <!-- Kafka 4 does not use ZooKeeper. -->
-    <kafka.version>3.9.2</kafka.version>
   </properties>
 
   <dependencies>

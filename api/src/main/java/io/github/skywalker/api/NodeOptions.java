@@ -316,17 +316,6 @@ public final class NodeOptions {
   }
 
   /**
-   * The number of threads for slow tasks. One thread does disk writes outside the log. Another one
-   * opens groups that are created later, reads and sends log entries and checkpoints for nodes that
-   * have fallen behind, and receives checkpoints.
-   *
-   * <p>Default: 2. With 1, both kinds of task share a thread. More than 2 have no further effect.
-   */
-  public int backgroundThreads() {
-    return values.backgroundThreads;
-  }
-
-  /**
    * The executor that runs callbacks and listeners.
    *
    * <p>Default: empty. Then a single loop of the library runs them. Set it if callbacks take long,
@@ -643,7 +632,6 @@ public final class NodeOptions {
     private @Nullable Integer connectionLoops;
     private int applyLoops = 2;
     private Duration polling = Duration.ZERO;
-    private int backgroundThreads = 2;
     private @Nullable Executor callbackExecutor;
     private int segmentBytes = 64 << 20;
     private long diskReserveBytes = 256L << 20;
@@ -811,12 +799,6 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#applyLoops}: 1 to 256. */
     public Builder applyLoops(int threads) {
       this.applyLoops = Checks.between("NodeOptions.applyLoops", threads, 1, 256);
-      return this;
-    }
-
-    /** Sets {@link NodeOptions#backgroundThreads}: 1 to 64. */
-    public Builder backgroundThreads(int threads) {
-      this.backgroundThreads = Checks.between("NodeOptions.backgroundThreads", threads, 1, 64);
       return this;
     }
 

@@ -86,22 +86,16 @@ class OptionsTest {
             .dataDirectory(Path.of("unused"))
             .learnPeriod(Duration.ofMillis(70))
             .maxClockDriftPpm(500)
-            .backgroundThreads(3)
             .tcpNoDelay(false);
     NodeOptions built = node.build();
     assertEquals(
-        List.of(Duration.ofMillis(70), 500, 3, false),
-        List.of(
-            built.learnPeriod(),
-            built.maxClockDriftPpm(),
-            built.backgroundThreads(),
-            built.tcpNoDelay()));
+        List.of(Duration.ofMillis(70), 500, false),
+        List.of(built.learnPeriod(), built.maxClockDriftPpm(), built.tcpNoDelay()));
     assertEquals(
         "NodeOptions.learnPeriod must be between 10 ms and 3600000 ms; got 9 ms",
         assertThrows(IllegalArgumentException.class, () -> node.learnPeriod(Duration.ofMillis(9)))
             .getMessage());
     assertThrows(IllegalArgumentException.class, () -> node.maxClockDriftPpm(-1));
-    assertThrows(IllegalArgumentException.class, () -> node.backgroundThreads(0));
     assertThrows(IllegalArgumentException.class, NodeOptions.builder()::build);
   }
 

@@ -79,7 +79,8 @@ public final class Loops implements AutoCloseable {
   private final List<? extends TaskLoop> crew;
   private final List<Lanes> apply = new ArrayList<>();
 
-  private final List<RunLoop> background = new ArrayList<>();
+  private final RunLoop background;
+  private final RunLoop slowTasks;
   private final BackgroundWork work;
   private final PacedQueue backupPieces;
   private final RunLoop network;
@@ -106,9 +107,8 @@ public final class Loops implements AutoCloseable {
         world.networkLoop(
             name + (shared ? "-groups-0" : "-network"),
             options.polling()); // First, since it can fail.
-    for (int i = 0; i < options.backgroundThreads(); i++) {
-      background.add(world.loop(name + "-background-" + i));
-    }
+    this.background = world.loop(name + "-background-0");
+    this.slowTasks = world.loop(name + "-background-1");
     this.work = new BackgroundWork(world.clock());
     this.backupPieces = new PacedQueue(slowTasks(), world.clock(), work);
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
@@ -254,7 +254,7 @@ public final class Loops implements AutoCloseable {
 
   /** Returns the loop for short writes to the data directory, and for small tasks of the log. */
   public RunLoop background() {
-    return background.get(0);
+    return background;
   }
 
   /**
@@ -305,7 +305,7 @@ public final class Loops implements AutoCloseable {
 
   /** Returns the loop for tasks that can take long. */
   public RunLoop slowTasks() {
-    return background.get(background.size() - 1);
+    return slowTasks;
   }
 
   /** Runs a task that can take long, and {@link #report}s its result. */
@@ -408,7 +408,8 @@ public final class Loops implements AutoCloseable {
       all.add(managed.catalogFiles);
       all.addAll(managed.groupTypes.all.loops());
     }
-    all.addAll(background);
+    all.add(background);
+    all.add(slowTasks);
     all.add(callbackLoop);
     return all;
   }

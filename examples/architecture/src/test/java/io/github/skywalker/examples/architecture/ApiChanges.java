@@ -9,9 +9,12 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiConstructor;
+import japicmp.model.JApiField;
 import japicmp.model.JApiHasChangeStatus;
+import japicmp.model.JApiMethod;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,6 +26,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassClassPath;
@@ -36,10 +40,32 @@ import org.jspecify.annotations.NullMarked;
  * @param breaches the changes that break programs written for the older archive
  * @param hasAdditions whether the newer archive has new types or members
  */
-record ApiChanges(List<String> breaches, boolean hasAdditions) {
+record ApiChanges(List<Breach> breaches, boolean hasAdditions) {
+
+  /**
+   * A change that breaks programs.
+   *
+   * @param name the part of the API, as the manual writes it: {@code Layout.Host} for a type,
+   *     {@code Node.read} for a member, {@code new Execution} for constructors, and {@code
+   *     implements Node} for further abstract methods
+   */
+  record Breach(String name, String detail) {}
+
+  /** The changes that break only the classes that implement an interface. */
+  private static final Set<JApiCompatibilityChangeType> OF_IMPLEMENTATIONS =
+      Set.of(
+          JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE,
+          JApiCompatibilityChangeType.METHOD_NOW_ABSTRACT,
+          JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE);
 
   /** Enums that programs switch over without a default branch. They must not get new constants. */
   private static final String CLOSED_ENUMS = ".*[.$]Status(\\$Fate)?";
+
+  /** Stands for the name of a constructor. */
+  private static final String NEW = "new";
+
+  /** A property of a member, or of the type if the member is empty. */
+  private record Key(String member, String property) {}
 
   static ApiChanges between(Path older, Path newer)
       throws IOException, ReflectiveOperationException {
@@ -53,7 +79,7 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
         .getIgnoreMissingClasses()
         .setIgnoreMissingClassRegularExpression(
             List.of(Pattern.compile(Pattern.quote(Rules.ROOT) + ".*")));
-    List<String> breaches = new ArrayList<>();
+    List<Breach> breaches = new ArrayList<>();
     boolean hasAdditions = false;
     try (Archive before = new Archive(older);
         Archive after = new Archive(newer)) {
@@ -63,8 +89,8 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
                   new JApiCmpArchive(older.toFile(), "older"),
                   new JApiCmpArchive(newer.toFile(), "newer"))) {
         String name = type.getFullyQualifiedName();
-        if (!isVisible(
-            type.getOldClass().isPresent() ? before.loadClass(name) : after.loadClass(name))) {
+        Class<?> loaded = (type.getOldClass().isPresent() ? before : after).loadClass(name);
+        if (!isVisible(loaded)) {
           continue;
         }
         for (JApiCompatibility part : parts(type)) {
@@ -76,21 +102,61 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
               .filter(
                   change ->
                       change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT)
-              .forEach(change -> breaches.add(name + ": " + change.getType() + " " + part));
+              .forEach(
+                  change ->
+                      breaches.add(
+                          new Breach(
+                              nameOf(loaded, type, part, change.getType()),
+                              name + ": " + change.getType() + " " + part)));
         }
         if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
-          Map<String, String> now = details(after.loadClass(name));
+          Map<Key, String> now = details(after.loadClass(name));
           details(before.loadClass(name))
               .forEach(
                   (key, then) -> {
                     if (!then.equals(now.get(key))) {
-                      breaches.add(name + ": " + key + " was " + then + ", and is " + now.get(key));
+                      breaches.add(
+                          new Breach(
+                              nameOf(loaded, key.member()),
+                              name
+                                  + ": "
+                                  + key.property()
+                                  + " was "
+                                  + then
+                                  + ", and is "
+                                  + now.get(key)));
                     }
                   });
         }
       }
     }
     return new ApiChanges(breaches, hasAdditions);
+  }
+
+  private static String nameOf(
+      Class<?> loaded, JApiClass type, JApiCompatibility part, JApiCompatibilityChangeType change) {
+    if (type.getNewClass().isEmpty()) {
+      return nameOf(loaded, "");
+    } else if (OF_IMPLEMENTATIONS.contains(change)) {
+      return "implements " + nameOf(loaded, "");
+    } else if (part instanceof JApiMethod method) {
+      return nameOf(loaded, method.getName());
+    } else if (part instanceof JApiField field) {
+      return nameOf(loaded, field.getName());
+    }
+    return nameOf(loaded, part instanceof JApiConstructor ? NEW : "");
+  }
+
+  /** A method has the name of the first interface that has declared it. */
+  private static String nameOf(Class<?> type, String member) {
+    for (Class<?> parent : type.getInterfaces()) {
+      if (PromisedApi.contains(parent.getName())
+          && Stream.of(parent.getMethods()).anyMatch(each -> each.getName().equals(member))) {
+        return nameOf(parent, member);
+      }
+    }
+    String simple = type.getName().replaceFirst(".*\\.", "").replace('$', '.');
+    return member.isEmpty() ? simple : member.equals(NEW) ? "new " + simple : simple + "." + member;
   }
 
   /** Returns a class path on which japicmp finds the supertypes from other libraries. */
@@ -129,32 +195,36 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
    * The properties that japicmp does not compare: nullness, nested type arguments, sealing, and the
    * values of constants.
    */
-  private static Map<String, String> details(Class<?> type) throws ReflectiveOperationException {
-    Map<String, String> details = new HashMap<>();
+  private static Map<Key, String> details(Class<?> type) throws ReflectiveOperationException {
+    Map<Key, String> details = new HashMap<>();
 
-    details.put("sealed", String.valueOf(type.isSealed()));
+    details.put(new Key("", "sealed"), String.valueOf(type.isSealed()));
     details.put(
-        "null-marked",
+        new Key("", "null-marked"),
         String.valueOf(
             type.isAnnotationPresent(NullMarked.class)
                 || type.getPackage().isAnnotationPresent(NullMarked.class)));
     if (!type.isInterface()) {
-      details.put("superclass", String.valueOf(type.getAnnotatedSuperclass()));
+      details.put(new Key("", "superclass"), String.valueOf(type.getAnnotatedSuperclass()));
     }
     // A further interface is no breach. japicmp finds the abstract methods that it adds.
     Stream.of(type.getAnnotatedInterfaces())
-        .forEach(each -> details.put("implements " + each, "true"));
+        .forEach(each -> details.put(new Key("", "implements " + each), "true"));
     if (type.getName().matches(CLOSED_ENUMS)) {
-      details.put("constants", Arrays.toString(type.getEnumConstants()));
+      details.put(new Key("", "constants"), Arrays.toString(type.getEnumConstants()));
     }
     for (Field field : type.getFields()) {
-      details.put(field.getName(), field.getAnnotatedType() + " " + constantOf(field));
+      details.put(
+          new Key(field.getName(), field.getName()),
+          field.getAnnotatedType() + " " + constantOf(field));
     }
     for (Executable each :
         Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getConstructors())).toList()) {
       if (!each.isSynthetic()) {
         details.put(
-            each.getName() + Arrays.toString(each.getParameterTypes()),
+            new Key(
+                each instanceof Constructor ? NEW : each.getName(),
+                each.getName() + Arrays.toString(each.getParameterTypes())),
             Stream.of(each.getTypeParameters())
                     .map(variable -> List.of(variable.getAnnotatedBounds()))
                     .toList()

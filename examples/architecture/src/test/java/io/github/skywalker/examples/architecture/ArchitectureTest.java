@@ -48,7 +48,7 @@ class ArchitectureTest {
       machine       | org.rocksdb.RocksDB field;
       machine.rocksdb   | io.github.skywalker.paxos.protocol.space.VolumePlan field;
       machine.rocksdb   | io.github.skywalker.machine.Applier field;
-      paxos         | io.github.skywalker.machine.rocksdb.Row field;
+      paxos         | io.github.skywalker.machine.rocksdb.RocksMachine.Row field;
       machine.tables    | io.github.skywalker.machine.Applier field;
       paxos         | org.springframework.context.Lifecycle field;
       paxos         | ch.qos.logback.classic.Logger field;

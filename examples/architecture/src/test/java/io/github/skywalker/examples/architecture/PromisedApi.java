@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 /** The packages that the manual promises. Its table is the only list of them. */
 final class PromisedApi {
 
+  /** The release with which the tests compare this build. */
+  static final String LAST_RELEASE = "0.8.0";
+
   private static final Pattern ROW =
       Pattern.compile(
           "^\\| `(io\\.github\\.skywalker\\.[a-z.]+)` \\| `skywalker-", Pattern.MULTILINE);

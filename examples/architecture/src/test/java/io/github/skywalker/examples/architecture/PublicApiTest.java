@@ -1,30 +1,46 @@
 package io.github.skywalker.examples.architecture;
 
+import static io.github.skywalker.examples.architecture.PromisedApi.LAST_RELEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.operations.Operations;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the {@link PromisedApi} with that of the last release. {@code .ci/released-data} writes
- * the classes of the release.
+ * Compares the {@link PromisedApi} with that of the last release. Each change that breaks programs
+ * must be in the table "Removed names" of {@code releases.md}. {@code .ci/released-data} writes the
+ * classes of the release.
  */
 class PublicApiTest {
 
-  private static final String LAST_RELEASE = "0.7.0";
+  private static final Path RELEASES = Builds.ROOT.resolve("api/docs/releases.md");
+
+  /** A row of the table of removed names that has a replacement. */
+  private static final Pattern ROW = Pattern.compile("(?m)^\\| (`[^|]+) \\| [^| ][^|]* \\|$");
+
+  private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
 
   /** A verdict, and a type before and after a change. */
   private static final String CHANGES =
@@ -68,23 +84,117 @@ class PublicApiTest {
   @TempDir Path directory;
 
   @Test
-  void programsOfTheLastReleaseStillWorkAndTheVersionRisesWithTheApi() throws Exception {
+  void eachBreakingChangeIsListedAndTheVersionRisesWithTheApi() throws Exception {
     ApiChanges changes =
         ApiChanges.between(
-            Path.of("src/test/resources/released-api", LAST_RELEASE + ".zip"),
-            archive(
-                "present",
-                PromisedApi::contains,
-                Builds.modules().stream().map(Builds::classes).toArray(Path[]::new)));
+            Path.of("src/test/resources/released-api", LAST_RELEASE + ".zip"), present());
 
     assertEquals(
-        "",
-        String.join("\n", changes.breaches()),
-        "Keep the old signatures as overloads, and give new methods of interfaces a default.");
+        Map.of(),
+        unlisted(changes, Files.readString(RELEASES)),
+        "Undo these changes, or add them with their replacements to \"Removed names\" in "
+            + RELEASES);
     assertTrue(
         !changes.hasAdditions()
             || Version.parse(PaxosNode.version()).compareTo(Version.parse(LAST_RELEASE)) > 0,
         "The API has grown since the last release: raise the version in all poms and the manual.");
+  }
+
+  /** Returns the changes that the page lacks: one detail for each name. */
+  private static Map<String, String> unlisted(ApiChanges changes, String page) {
+    Set<String> listed = listedIn(page);
+    Map<String, String> unlisted = new TreeMap<>();
+    changes.breaches().stream()
+        .filter(breach -> !listed.contains(breach.name()))
+        .forEach(breach -> unlisted.put(breach.name(), breach.detail()));
+    return unlisted;
+  }
+
+  /** Returns the names in the first column of the table. */
+  private static Set<String> listedIn(String page) {
+    String section = page.split("\n## Removed names\n", 2)[1].split("\n#", 2)[0];
+    return ROW.matcher(section)
+        .results()
+        .flatMap(row -> CODE.matcher(row.group(1)).results())
+        .map(name -> name.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void aChangeIsListedOnlyByItsOwnNameWithAReplacement() throws Exception {
+    List<String> rows =
+        List.of(
+            "| interface A { void a(); void b(); int C = 1; } | interface A {}",
+            "| interface B { default void a() {} } | interface B { void a(); void b(); }",
+            "| record C(int a) { public C() { this(0); } } | record C(int a) {}",
+            "| interface D { void a(); } |");
+    ApiChanges changes = ApiChanges.between(samples(rows, 1), samples(rows, 2));
+    String page =
+        """
+        | `Sample.D` | in another section |
+
+        ## Removed names
+
+        | `Sample.A`, `Sample.A.a` | `Sample.A.b` |
+        | `Sample.A.C` | |
+        """;
+
+    assertEquals(
+        Set.of("Sample.A.b", "Sample.A.C", "implements Sample.B", "new Sample.C", "Sample.D"),
+        unlisted(changes, page).keySet());
+  }
+
+  /** The page on releases is left out, because it lists the deprecated calls. */
+  @Test
+  void theReleasedManualNamesNoRemovedMember() throws IOException {
+    List<String> named = new ArrayList<>();
+    Set<String> removed = listedIn(Files.readString(RELEASES));
+    ReleasedManual.pages()
+        .forEach(
+            (page, text) ->
+                CODE.matcher(text)
+                    .results()
+                    .map(code -> code.group(1).replaceFirst("\\(.*", ""))
+                    .filter(code -> !page.equals("releases.md") && code.contains("."))
+                    .filter(code -> removed.stream().anyMatch(code::equalsIgnoreCase))
+                    .forEach(code -> named.add(page + ": " + code)));
+
+    assertEquals(List.of(), named);
+  }
+
+  /** A program can import all types of all packages, except of the one for shells. */
+  @Test
+  void noTwoPublicTypesHaveTheSameName() throws Exception {
+    Map<String, String> types = new HashMap<>();
+    List<String> ambiguous = new ArrayList<>();
+    try (ZipFile present = new ZipFile(present().toFile())) {
+      for (ZipEntry entry : Collections.list(present.entries())) {
+        Class<?> type =
+            Class.forName(
+                entry.getName().replace(".class", "").replace('/', '.'),
+                false,
+                getClass().getClassLoader());
+        if (!type.getPackageName().equals(Operations.class.getPackageName())
+            && type.getEnclosingClass() == null
+            && Modifier.isPublic(type.getModifiers())) {
+          String other = types.put(type.getSimpleName(), type.getName());
+          if (other != null) {
+            ambiguous.add(other + " and " + type.getName());
+          }
+        }
+      }
+    }
+
+    assertEquals(List.of(), ambiguous);
+    assertTrue(
+        types.keySet().containsAll(Set.of("Row", "RocksMachine", "Node", "Service", "Codec")));
+  }
+
+  private Path present() throws IOException {
+    return archive(
+        "present",
+        PromisedApi::contains,
+        Builds.modules().stream().map(Builds::classes).toArray(Path[]::new));
   }
 
   @Test
@@ -94,7 +204,7 @@ class PublicApiTest {
     Path before = samples(rows, 1);
     ApiChanges changes = ApiChanges.between(before, samples(rows, 2));
 
-    String found = String.join("\n", changes.breaches());
+    String found = changes.breaches().toString();
     assertEquals(
         List.of(),
         rows.stream()

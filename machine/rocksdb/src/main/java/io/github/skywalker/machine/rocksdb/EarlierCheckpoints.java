@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

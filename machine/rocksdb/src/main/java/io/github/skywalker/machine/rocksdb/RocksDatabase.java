@@ -7,6 +7,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.DamagedStateException;
 import io.github.skywalker.api.StateOwner;
 import io.github.skywalker.api.UnavailableStateException;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

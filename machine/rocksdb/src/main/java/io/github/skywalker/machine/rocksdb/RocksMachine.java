@@ -50,6 +50,17 @@ import org.slf4j.LoggerFactory;
 public abstract class RocksMachine<C, Q, R>
     implements QueryMachine, CloseableMachine, RefusingMachine {
 
+  /**
+   * A key and its value. The arrays must not be changed. {@code equals} compares their identities.
+   *
+   * <p>It is nested, so that a program can import all of this package and all of that of tables,
+   * which has a {@code Row} too.
+   *
+   * @param key the key
+   * @param value the value
+   */
+  public record Row(byte[] key, byte[] value) {}
+
   private static final Logger log = LoggerFactory.getLogger(RocksMachine.class);
 
   /** Above this size, the changes of earlier commands are written in the middle of an instance. */

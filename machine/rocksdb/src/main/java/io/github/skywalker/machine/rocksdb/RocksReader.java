@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.machine.rocksdb.PageReader.Page;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

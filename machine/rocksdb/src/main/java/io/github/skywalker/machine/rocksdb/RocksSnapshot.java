@@ -1,6 +1,7 @@
 package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.base.Throwables;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Shard;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

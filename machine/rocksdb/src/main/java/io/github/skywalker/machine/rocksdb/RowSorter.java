@@ -1,5 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

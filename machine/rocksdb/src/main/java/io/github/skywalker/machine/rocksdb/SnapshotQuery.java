@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import io.github.skywalker.api.CapturedQuery;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

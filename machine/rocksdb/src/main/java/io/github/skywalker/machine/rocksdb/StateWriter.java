@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

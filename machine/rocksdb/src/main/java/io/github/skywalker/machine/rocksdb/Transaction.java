@@ -3,6 +3,7 @@ package io.github.skywalker.machine.rocksdb;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;

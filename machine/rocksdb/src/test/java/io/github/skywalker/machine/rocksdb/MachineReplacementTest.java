@@ -15,6 +15,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.Validity;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

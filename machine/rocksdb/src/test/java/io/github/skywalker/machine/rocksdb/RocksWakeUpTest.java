@@ -18,6 +18,7 @@ import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.api.typed.TypedGroup;
 import io.github.skywalker.client.Client;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.testkit.Simulation;
 import io.github.skywalker.testkit.SimulationOptions;

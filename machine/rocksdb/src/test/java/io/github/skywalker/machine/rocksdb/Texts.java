@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.List;
 
 /** Keys and values as strings, with one character for each byte. */

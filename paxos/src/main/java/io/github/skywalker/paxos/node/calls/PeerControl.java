@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.node.calls;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
@@ -21,8 +20,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends the calls of an operator to another node. The calls that version 0.2.0 knows have messages
- * of their own. All others are operations of the table {@link Operations}. Thread: any.
+ * Sends the calls of an operator to another node. Three calls have messages of their own. All
+ * others are operations of the table {@link Operations}. Thread: any.
  */
 record PeerControl(ControlChannel channel, int node) implements NodeControl {
 
@@ -32,17 +31,6 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
   @Override
   public CompletableFuture<List<Map<String, Object>>> run(String name, List<String> arguments) {
     Request request = new Request(Operations.named(name), arguments, node);
-    Integer group = arguments.isEmpty() ? null : Ints.tryParse(arguments.get(0));
-    if (name.equals("checkpoint") && group != null) {
-      Row row = new Row().with("group", group).with("node", node);
-      return checkpoint(group)
-          .handle(
-              (instance, failure) ->
-                  failure == null
-                      ? row.with("checkpoint", instance)
-                      : row.with("failed", Request.reason(failure)))
-          .thenApply(done -> List.of(done.fields()));
-    }
     RunOperation.Builder run =
         RunOperation.newBuilder()
             .setName(request.operation().wireName())

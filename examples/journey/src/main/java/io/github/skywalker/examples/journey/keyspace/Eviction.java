@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import com.google.common.hash.Hashing;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import com.google.common.primitives.Longs;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import io.github.skywalker.machine.rocksdb.RocksSnapshot;
-import io.github.skywalker.machine.rocksdb.Row;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

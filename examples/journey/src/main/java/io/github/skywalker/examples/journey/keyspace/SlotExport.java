@@ -3,7 +3,7 @@ package io.github.skywalker.examples.journey.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

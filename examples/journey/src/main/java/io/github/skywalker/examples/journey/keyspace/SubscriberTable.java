@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import com.google.common.primitives.Ints;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.github.skywalker.examples.journey.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import io.github.skywalker.machine.rocksdb.RocksSnapshot;
-import io.github.skywalker.machine.rocksdb.Row;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

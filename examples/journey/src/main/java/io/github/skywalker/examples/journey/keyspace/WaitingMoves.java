@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;

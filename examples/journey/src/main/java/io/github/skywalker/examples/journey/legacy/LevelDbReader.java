@@ -3,7 +3,7 @@ package io.github.skywalker.examples.journey.legacy;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.machine.rocksdb.DamageException;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

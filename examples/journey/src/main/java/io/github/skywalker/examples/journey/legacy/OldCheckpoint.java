@@ -2,7 +2,7 @@ package io.github.skywalker.examples.journey.legacy;
 
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.service.files.CheckpointFile;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

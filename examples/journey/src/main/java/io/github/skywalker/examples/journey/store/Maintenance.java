@@ -7,7 +7,7 @@ import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Eviction;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Migration;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.util.Arrays;
 import java.util.List;
 

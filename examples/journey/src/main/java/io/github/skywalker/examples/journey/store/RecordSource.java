@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.keyspace.PortableRecords;
-import io.github.skywalker.machine.rocksdb.Row;
+import io.github.skywalker.machine.rocksdb.RocksMachine.Row;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
