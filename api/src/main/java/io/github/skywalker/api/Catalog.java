@@ -87,8 +87,7 @@ public interface Catalog {
    * member has a higher {@link NodeOptions#masterPriority}. The master of a group without {@link
    * GroupOptions#balanceMaster} does not move. The name of {@link Shards} stands for all of them.
    *
-   * <p>The future fails with {@link Status#INVALID_NODE} if no full node is in the zone, and with
-   * {@link Status#CONFLICT} if the upgrade to format 4 is not finalized.
+   * <p>The future fails with {@link Status#INVALID_NODE} if no full node is in the zone.
    *
    * @param zone a {@link ManagedOptions#zone}; empty to end the preference
    * @throws IllegalArgumentException if the name or the zone is invalid
@@ -122,10 +121,9 @@ public interface Catalog {
    *
    * <p>The future fails with {@link Status#CONFLICT} if {@code from} is no member, {@code to} is
    * one, the replicas would be spread less evenly over the zones, too few would be on full nodes,
-   * another move of the group is in progress, moves are paused, or the upgrade to format 4 is not
-   * finalized. It fails with {@link Status#UNAVAILABLE} if the group has no majority, or {@code to}
-   * is down, is drained or lacks room, or is a witness while fewer than two of the remaining full
-   * replicas vote.
+   * another move of the group is in progress, or moves are paused. It fails with {@link
+   * Status#UNAVAILABLE} if the group has no majority, or {@code to} is down, is drained or lacks
+   * room, or is a witness while fewer than two of the remaining full replicas vote.
    *
    * @param from the id of the node that gives up its replica
    * @param to the id of the node that gets one
@@ -216,8 +214,7 @@ public interface Catalog {
    * aside, and not deleted.
    *
    * <p><b>Acknowledged proposals may be lost</b>: those that no running replica has received. A
-   * proposal for which one has voted can take effect, even if it was never acknowledged. Below
-   * format 5, only the survivor counts.
+   * proposal for which one has voted can take effect, even if it was never acknowledged.
    *
    * @param group the present id of the group
    * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,

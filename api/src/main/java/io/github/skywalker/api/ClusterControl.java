@@ -22,7 +22,7 @@ public interface ClusterControl {
   /**
    * The file of {@link #readCheckpoint} from which {@code ClusterBackup} reads the log of a group
    * with messages. Only that class knows its offsets and its content, and a piece can be longer
-   * than requested. It exists from format 5 on.
+   * than requested.
    */
   int LOG_FILE = Integer.MAX_VALUE;
 
@@ -229,8 +229,7 @@ public interface ClusterControl {
 
   /**
    * Switches the whole cluster to the newest format of data directories and messages. Call it after
-   * all nodes have been upgraded. A new cluster does this by itself when a majority of its founders
-   * runs.
+   * all nodes have been upgraded.
    *
    * <p>Afterwards, no node can be started with an earlier version of the library. Before the call,
    * this is possible, and features that need the newest format are refused.
@@ -255,7 +254,7 @@ public interface ClusterControl {
    * @param group the id of the group
    * @return {@link Status#OK}, with the old and the new time in its detail. {@link
    *     Status#UNAVAILABLE} if the clock of this node does not agree with a majority of the
-   *     members, or {@link Formats#enabled} is below 3. Otherwise a status of {@link Node#propose}.
+   *     members. Otherwise a status of {@link Node#propose}.
    */
   CompletableFuture<ControlResult> resetTime(int group);
 
@@ -275,9 +274,9 @@ public interface ClusterControl {
    *
    * @param group the id of the group
    * @return {@link Status#OK} if the group has these versions now. {@link Status#UNAVAILABLE} if a
-   *     member or a connected follower has a lower version, a member is down or does not vote, or
-   *     {@link Formats#enabled} is below 4; the detail names the nodes, and no version has risen.
-   *     Otherwise a status of {@link Node#propose}.
+   *     member or a connected follower has a lower version, or a member is down or does not vote;
+   *     the detail names the nodes, and no version has risen. Otherwise a status of {@link
+   *     Node#propose}.
    */
   CompletableFuture<ControlResult> raiseVersions(int group);
 
@@ -307,7 +306,7 @@ public interface ClusterControl {
    * @return {@link Status#OK} when the decision is in the log. {@link Status#CONFLICT} if this is
    *     not the failed command, or a replica has executed it. {@link Status#NOT_CAUGHT_UP} if a
    *     replica has not reached it yet. {@link Status#UNAVAILABLE} if a member is down and not
-   *     named, or {@link Formats#enabled} is below 4. Otherwise a status of {@link Node#propose}.
+   *     named. Otherwise a status of {@link Node#propose}.
    */
   CompletableFuture<ControlResult> skipCommand(
       int group, long instance, int command, Set<Integer> down);

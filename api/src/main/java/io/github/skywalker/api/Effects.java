@@ -40,16 +40,15 @@ public interface Effects {
    *     valid Unicode, the command exceeds {@link #MAX_MESSAGE_BYTES}, or the group is below {@link
    *     FeedOptions#sinceVersion}. The result is the same on all replicas.
    */
-  boolean send(String group, byte[] command);
+  default boolean send(String group, byte[] command) {
+    return send(group, command, 0);
+  }
 
   /**
    * Like {@link #send(String, byte[])}. The message, and the later ones to that target, wait until
-   * the target has reached a {@linkplain StateMachine#version version}, and until the upgrade to
-   * format 5 is finalized. The default ignores the version, for test doubles.
+   * the target has reached a {@linkplain StateMachine#version version}.
    */
-  default boolean send(String group, byte[] command, int requiredVersion) {
-    return send(group, command);
-  }
+  boolean send(String group, byte[] command, int requiredVersion);
 
   /** Returns a mark for {@link #rollBack}. It is valid until the call of the machine returns. */
   int savepoint();

@@ -110,7 +110,7 @@ public final class ManagedOptions {
    *   <li>If the node is down for three leases, its replicas are created elsewhere.
    * </ul>
    *
-   * <p>Default: false. The last two need format 6.
+   * <p>Default: false.
    */
   public boolean ephemeral() {
     return values.ephemeral;

@@ -6,7 +6,7 @@ final class NoEffects implements Effects {
   public void emit(byte[] key, byte[] value) {}
 
   @Override
-  public boolean send(String group, byte[] command) {
+  public boolean send(String group, byte[] command, int requiredVersion) {
     return false;
   }
 

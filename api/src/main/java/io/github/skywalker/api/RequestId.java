@@ -46,7 +46,7 @@ public record RequestId(long millis, long random) implements Comparable<RequestI
 
   /**
    * Returns the id of a call that its caller has numbered. All processes compute the same id from
-   * the same arguments. It needs format 8.
+   * the same arguments.
    *
    * <p>A group does not execute the call again for 10 minutes after its execution, by the time of
    * the group. A repetition gets the first result while the call is among the group's last 100,000

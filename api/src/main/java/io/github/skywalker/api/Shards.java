@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread: any. No method blocks. The futures are completed on the callback thread of the node or
  * client. They fail with {@link NodeException}: with {@link Status#INVALID_NODE} if no shards have
- * this name, and with {@link Status#CONFLICT} if the upgrade to format 7 is not finalized.
+ * this name.
  *
  * <p>Programs do not implement this interface; later versions add methods.
  */

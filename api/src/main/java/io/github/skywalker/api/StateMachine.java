@@ -68,8 +68,8 @@ public interface StateMachine {
    * Returns the check that decides once whether a command can be decoded. The node that puts a
    * proposal or a message into the log calls it, and all replicas get the result as {@link
    * Execution#validity}. So a release that decodes fewer or more commands cannot give a command in
-   * the log another meaning. Needs format 8. A class that only passes the calls on to another
-   * machine should pass this call on, too.
+   * the log another meaning. A class that only passes the calls on to another machine should pass
+   * this call on, too.
    *
    * <p>The result must not change. Default: empty, so that no command is checked. Thread: any.
    */
@@ -142,8 +142,7 @@ public interface StateMachine {
    * Whether the machine needs {@link Execution#time} or {@link #wakeUp}. Its group then needs
    * {@link GroupOptions#useMaster}. Proposals to such a machine are refused with {@link
    * Status#UNAVAILABLE} until the group has a time. In a new cluster, this takes a moment after the
-   * first start of a majority of the founders. The time needs {@linkplain Formats format} 2.
-   * Default: false.
+   * first start of a majority of the founders. Default: false.
    */
   default boolean usesTime() {
     return false;

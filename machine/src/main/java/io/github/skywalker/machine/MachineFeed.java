@@ -29,7 +29,7 @@ public final class MachineFeed {
         }
 
         @Override
-        public boolean send(String group, byte[] command) {
+        public boolean send(String group, byte[] command, int requiredVersion) {
           throw noFeed();
         }
 

@@ -16,6 +16,7 @@ import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupHandle;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.QueryMachine;
@@ -246,6 +247,25 @@ final class ClientTest {
         String refusal = Hello.parseFrom(receive(socket)).getRefusal();
         assertTrue(refusal.startsWith("its certificate does not name"), refusal);
       }
+    }
+  }
+
+  @Test
+  void aQueryOfTheLastReleaseMayNameTheConsistencyMajority() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    startWithGroup(1);
+    GroupHandle group = cluster.node(0).group("a");
+    assertEquals(Status.OK, group.propose(bytes("one")).join().status());
+    try (Socket released = rawClient()) {
+      GroupRequest.Builder query =
+          GroupRequest.newBuilder()
+              .setKind(GroupRequest.Kind.QUERY)
+              .setName("a")
+              .setConsistency("MAJORITY");
+      send(released, GroupRequests.newBuilder().addRequests(query).build());
+
+      GroupReply reply = GroupReplies.parseFrom(receive(released)).getReplies(0);
+      assertEquals("one", reply.getOutput(0).toStringUtf8(), reply.toString());
     }
   }
 

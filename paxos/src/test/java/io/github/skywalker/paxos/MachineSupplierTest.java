@@ -177,7 +177,7 @@ final class MachineSupplierTest {
 
   private static String status(Node node) {
     Request request = new Request(Operations.named("status"), List.of(), 0);
-    return request.show(new Report(VirtualBed.current().awaitable(request.runOn(node)).join()));
+    return request.show(Report.of(VirtualBed.current().awaitable(request.runOn(node)).join()));
   }
 
   private long trials() {

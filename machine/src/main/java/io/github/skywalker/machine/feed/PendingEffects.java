@@ -72,11 +72,6 @@ final class PendingEffects implements Effects {
   }
 
   @Override
-  public boolean send(String group, byte[] command) {
-    return send(group, command, 0);
-  }
-
-  @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     requireExecution();
     // UTF-8 would turn a single surrogate into "?", and so into the name of another group.

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 public record Report(List<Row> rows, List<String> missing) {
 
   /** Creates the report of an operation on one node. */
-  public Report(List<Row> rows) {
-    this(rows, List.of());
+  public static Report of(List<Row> rows) {
+    return new Report(rows, List.of());
   }
 
   /** Returns the rows without those that only hold a note. */

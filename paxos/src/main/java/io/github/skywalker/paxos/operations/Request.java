@@ -112,7 +112,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
   /** Runs the effect on a node of this process. The future fails if the node refuses as a whole. */
   public CompletableFuture<List<Row>> runOn(Node host) {
     return ShardRequests.forEach(
-            this, host, (one, shard) -> one.runEffect(host).thenApply(Report::new))
+            this, host, (one, shard) -> one.runEffect(host).thenApply(Report::of))
         .map(all -> all.thenApply(Request::requireComplete))
         .orElseGet(() -> runEffect(host));
   }
@@ -158,7 +158,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
         .thenApply(report -> RowLabels.add(report, operation, Names.labelsOf(door)));
   }
 
-  /** Other nodes get the numbers of single groups, which all versions accept. */
+  /** Other nodes get the numbers of single groups. */
   private CompletableFuture<Report> resolveAndPass(Node door) {
     Request resolved = Names.requireKnown(Names.resolve(this, door), door);
     return resolved.pass(door, resolved.managedGroup(door));
@@ -166,12 +166,12 @@ public record Request(Operation operation, List<String> arguments, int node) {
 
   private CompletableFuture<Report> pass(Node door, Optional<Layout.Group> managed) {
     if (node != 0) {
-      return runAt(door, node).thenApply(Report::new);
+      return runAt(door, node).thenApply(Report::of);
     }
     if (operation.scope() != Operation.Scope.EACH_NODE) {
       return chooseNode(door, managed)
           .thenCompose(target -> runAt(door, target))
-          .thenApply(Report::new);
+          .thenApply(Report::of);
     }
     Collection<Member> targets = new ArrayList<>(door.control().nodes());
     if (operation.needsFullNode()) {
@@ -186,7 +186,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
     for (Member each : targets) {
       answers.add(
           runAt(door, each.nodeId())
-              .thenApply(Report::new)
+              .thenApply(Report::of)
               .exceptionally(
                   failure ->
                       new Report(

@@ -83,7 +83,7 @@ final class ShardRequests {
                   failure ->
                       new Answer(
                           shard.name(),
-                          new Report(List.of()),
+                          Report.of(List.of()),
                           Optional.of(ControlResult.ofFailure(failure)))));
     }
     return Optional.of(Effects.all(answers).thenApply(all -> combine(request, all)));

@@ -90,7 +90,7 @@ final class FactoryMistakes {
   private static String notesOf(Service service) {
     Request status = new Request(Operations.named("status"), List.of(), 0);
     return status.show(
-        new Report(VirtualBed.current().awaitable(status.runOn(service.node(0))).join()));
+        Report.of(VirtualBed.current().awaitable(status.runOn(service.node(0))).join()));
   }
 
   private static Mistake failsTrial(String name, String cause, MachineSupplier machines) {

@@ -101,7 +101,7 @@ public final class RecordingEffects implements Effects {
   }
 
   @Override
-  public boolean send(String group, byte[] command) {
+  public boolean send(String group, byte[] command, int requiredVersion) {
     if (isBacklogFull
         || group.length() > Catalog.MAX_NAME_CHARACTERS
         || command.length > MAX_MESSAGE_BYTES) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node that puts a command into the log decodes it first. If that fails, all replicas refuse
  * the command, and the group continues. Otherwise a replica that cannot decode the command waits at
- * it, as at an exception. Below format 8, each replica refuses the commands that it cannot decode.
+ * it, as at an exception.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries

@@ -74,7 +74,7 @@ final class ReleasedMachineTest {
     }
 
     @Override
-    public boolean send(String group, byte[] command) {
+    public boolean send(String group, byte[] command, int requiredVersion) {
       return lines.add("message to " + group + ": " + new String(command, ISO_8859_1));
     }
 

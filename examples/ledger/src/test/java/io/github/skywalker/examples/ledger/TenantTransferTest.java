@@ -42,7 +42,7 @@ final class TenantTransferTest {
     }
 
     @Override
-    public boolean send(String group, byte[] command) {
+    public boolean send(String group, byte[] command, int requiredVersion) {
       return !isBacklogFull && effects.add("to " + group + ": " + new String(command, UTF_8));
     }
 

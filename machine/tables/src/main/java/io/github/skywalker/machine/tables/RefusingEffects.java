@@ -14,11 +14,6 @@ record RefusingEffects(Effects ofGroup) implements Effects {
   }
 
   @Override
-  public boolean send(String group, byte[] command) {
-    return ofGroup.send(group, command);
-  }
-
-  @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     return ofGroup.send(group, command, requiredVersion);
   }

@@ -211,7 +211,7 @@ public final class OperationRunner {
       progress.flush();
       Row node = report.rows().get(0);
       new DrainWait(transport, progress).untilEmpty(node.number("node"), request.node());
-      return new Report(List.of(node.with("replicas", 0)));
+      return Report.of(List.of(node.with("replicas", 0)));
     }
     if (command.getParseResult().hasMatchedOption(OUT)) {
       save(report.rows().get(0), command.getParseResult().matchedOption(OUT).getValue());

@@ -32,7 +32,7 @@ class DrainWaitTest {
     Deque<Row> zones = new ArrayDeque<>(List.of(answers));
     Transport transport =
         request ->
-            new Report(
+            Report.of(
                 request.operation().name().equals("zones") ? List.of(zones.remove()) : List.of());
     new DrainWait(transport, new PrintWriter(progress)).untilEmpty(7, 0);
     assertEquals(List.of(), List.copyOf(zones), "Answers that were not awaited");

@@ -167,7 +167,7 @@ record ClientPortTransport(Servers servers) implements Transport {
     if (answer instanceof Answer.Failure failure) {
       throw new IOException(failure.text());
     }
-    return Optional.of(new Report(Answer.lines(answer).stream().map(Fields::toRow).toList()));
+    return Optional.of(Report.of(Answer.lines(answer).stream().map(Fields::toRow).toList()));
   }
 
   @Override

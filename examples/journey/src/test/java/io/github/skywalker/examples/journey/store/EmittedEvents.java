@@ -64,7 +64,7 @@ public final class EmittedEvents implements Effects {
   }
 
   @Override
-  public boolean send(String group, byte[] command) {
+  public boolean send(String group, byte[] command, int requiredVersion) {
     throw new UnsupportedOperationException();
   }
 

@@ -85,11 +85,6 @@ final class CallEffects implements Effects {
   }
 
   @Override
-  public boolean send(String group, byte[] command) {
-    return send(group, command, 0);
-  }
-
-  @Override
   public boolean send(String group, byte[] command, int requiredVersion) {
     requireCall();
     if (ofNode != null) {
